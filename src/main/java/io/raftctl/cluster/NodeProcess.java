@@ -207,6 +207,7 @@ public final class NodeProcess {
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(node.log().toFile()));
       replaceSettings(builder.environment());
+      builder.environment().put(RunningCluster.NAME_VARIABLE, cluster.name());
       Process process = builder.start();
       watch(
           new Running(

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// A local cluster that was found by the processes of its nodes. It can thus be stopped even if its
@@ -27,7 +26,10 @@ import java.util.regex.Pattern;
 /// @param startedIn the path of the directory when the nodes were started
 /// @param registry the folder of the registry, by the nodes' environment
 record RunningCluster(ClusterDescription description, Path startedIn, Path registry) {
-  /// The cluster id: the name and a random part.
+  /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
+  static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
+
+  /// The cluster id: the name at the first start, and a random part.
   private static final Pattern CLUSTER = Pattern.compile("(.+)-[0-9a-f]{16}");
 
   /// @param process its folder in `/proc`
@@ -60,7 +62,9 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
       }
       clusters.add(
           new RunningCluster(
-              description(together), any.startedIn(), ClusterRegistry.folder(environment)));
+              description(together, environment),
+              any.startedIn(),
+              ClusterRegistry.folder(environment)));
     }
     return clusters;
   }
@@ -127,15 +131,16 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
                 ClusterDirectory.of(directory).log(id))));
   }
 
-  private static ClusterDescription description(List<FoundNode> nodes) {
+  private static ClusterDescription description(
+      List<FoundNode> nodes, Map<String, String> environment) {
     FoundNode any = nodes.getFirst();
     return read(any.startedIn(), any.cluster())
         .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
         .orElseGet(
             () -> {
-              Matcher name = CLUSTER.matcher(any.cluster());
+              String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
               return new ClusterDescription(
-                  name.matches() ? name.group(1) : any.cluster(),
+                  environment.getOrDefault(NAME_VARIABLE, firstName),
                   any.cluster(),
                   any.startedIn(),
                   null,

@@ -104,6 +104,19 @@ class LostClusterEndToEndTest {
   }
 
   @Test
+  void renamedClusterStopsByItsNewNameWithoutItsDirectory() throws Exception {
+    assertStops("lost");
+    Files.move(raftctl.directory("lost"), raftctl.directory("found"));
+    raftctl.run("local-cluster", "--detach", "--name", "found").assertExit(0);
+    running = raftctl.description("found");
+    remove(raftctl.directory("found"));
+
+    assertThat(raftctl.run("local-cluster", "stop", "found"))
+        .isEqualTo(new ProcessRun(0, "stopped found\n", ""));
+    RaftctlProcess.awaitNoProcess(running);
+  }
+
+  @Test
   @LongRun
   void clusterStopsWithoutTheRegistry() throws Exception {
     remove(folder.resolve("state"));
