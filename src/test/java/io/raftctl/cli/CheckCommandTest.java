@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +148,19 @@ class CheckCommandTest {
         .isEqualTo(ExitCode.NEGATIVE);
     assertThat(shell.run("check", "--initial", "1", "bad.jsonl").code())
         .isEqualTo(ExitCode.NEGATIVE);
+  }
+
+  @Test
+  void initialIsAdvisedOnlyWhereItIsAccepted() throws Exception {
+    String read = "{\"client\":1,\"f\":\"get\",\"out\":\"%s\",\"call\":0,\"return\":10}\n";
+    for (String text : List.of("null", "nil")) {
+      Files.writeString(folder.resolve("text.jsonl"), read.formatted(text));
+      assertThat(shell.run("check", "-o", "json", "text.jsonl").json().getString("reason"))
+          .endsWith("before the history, begin the history with a write of this text");
+    }
+    Files.writeString(folder.resolve("text.jsonl"), read.formatted("a"));
+    Run list = shell.run("check", "--model", "append", "-o", "json", "text.jsonl");
+    assertThat(list.json().getString("reason")).isEqualTo("no operation writes a");
   }
 
   @Test

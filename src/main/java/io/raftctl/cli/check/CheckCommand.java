@@ -110,16 +110,21 @@ public final class CheckCommand implements Subcommand {
     if (value == null) {
       return checked.model();
     }
-    if (checked != Models.REGISTER && checked != Models.KV) {
+    if (!checked.hasInitialValue()) {
       throw ClusterException.usage(
           "--initial does not apply to the model " + checked.word(), "use it with register or kv");
     }
-    if (value.equals("nil") || value.equals("null")) {
+    if (meansNoValue(value)) {
       throw ClusterException.usage(
           "--initial takes a value, not " + value,
           "without --initial a register has no value at first");
     }
     return checked.model(Value.of(value));
+  }
+
+  /// Whether `--initial` refuses this text, because the user may mean the lack of a value.
+  static boolean meansNoValue(String text) {
+    return text.equals("nil") || text.equals("null");
   }
 
   private Verdict check(History history, Model<?> checked) throws InterruptedException {

@@ -110,7 +110,7 @@ final class CheckReport {
   }
 
   private ExitCode print(Illegal illegal, Duration took) {
-    String reason = Reason.of(history, illegal);
+    String reason = Reason.of(history, model, illegal);
     String title = "History " + Path.of(source).getFileName();
     try {
       Files.writeString(page, CounterexamplePage.of(title, history, illegal, reason), UTF_8);

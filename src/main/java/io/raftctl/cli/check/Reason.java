@@ -6,6 +6,7 @@ import io.raftctl.linearizability.Operation;
 import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Value;
 import io.raftctl.linearizability.Verdict.Illegal;
+import io.raftctl.linearizability.model.Models;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -17,7 +18,7 @@ final class Reason {
   private Reason() {}
 
   /// @return empty if no cause is known
-  static String of(History history, Illegal illegal) {
+  static String of(History history, Models model, Illegal illegal) {
     Operation operation = illegal.unexplained();
     Value seen = operation.shownValue();
     boolean byJepsen = history.timeUnit() != TimeUnit.NANOS;
@@ -38,13 +39,17 @@ final class Reason {
     if (others.stream().anyMatch(it -> mayWrite(it, seen))) {
       return "";
     }
+    boolean mayBeInitial = model.hasInitialValue() && !seen.isList();
     return "no operation writes "
         + seen
-        + (seen.isList()
-            ? ""
-            : "; if the register held it before the history, add --initial"
-                + (isPlain(seen) ? " " : "=")
-                + word(seen));
+        + (mayBeInitial ? "; if the register held it before the history, " + advice(seen) : "");
+  }
+
+  /// Says how to give a register its first value.
+  private static String advice(Value first) {
+    return CheckCommand.meansNoValue(first.toString())
+        ? "begin the history with a write of this text"
+        : "add --initial" + (isPlain(first) ? " " : "=") + word(first);
   }
 
   private static boolean mayWrite(Operation operation, Value value) {

@@ -40,6 +40,11 @@ public enum Models {
     };
   }
 
+  /// Whether the object is a register, which can have a value before the history.
+  public boolean hasInitialValue() {
+    return this == REGISTER || this == KV;
+  }
+
   public boolean supports(Function function) {
     return model().supports(function) && (this != REGISTER || function != Function.APPEND);
   }
