@@ -18,6 +18,7 @@ import io.raftctl.proto.etcd.MemberUpdateRequest;
 import io.raftctl.proto.etcd.MemberUpdateResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.request.ErrorCode;
 import io.raftctl.server.served.MemberAttributes;
 import io.raftctl.server.served.MemberRequest;
 import io.raftctl.server.served.RequestException;
@@ -130,12 +131,9 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                   }
                 });
           } catch (RequestException problem) {
-            switch (problem.code()) {
-              case NOT_LEADER -> failed.accept(new Answer.NotLeader(problem.leader()));
-              case UNAVAILABLE -> failed.accept(new Answer.Unavailable(problem.message()));
-              case DENIED -> refuse(EtcdError.MEMBERS_NOT_READY.toException(), done);
-              default -> refuse(EtcdError.MEMBERS_NOT_READY.toException(problem.message()), done);
-            }
+            EtcdError error = EtcdError.MEMBERS_NOT_READY;
+            boolean asEtcd = problem.code() == ErrorCode.DENIED;
+            refuse(asEtcd ? error.toException() : error.toException(problem.message()), done);
           } catch (StatusRuntimeException invalid) {
             refuse(invalid, done);
           }

@@ -14,7 +14,6 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.Refused;
 import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
-import io.raftctl.raft.NodeId;
 import io.raftctl.request.CommandSize;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.request.RequestId;
@@ -26,13 +25,14 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One stream of commands and their outcomes.
@@ -151,83 +151,43 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
         CommandOutcome.newBuilder()
             .setSession(request.getSession())
             .setSequence(request.getSequence());
-    if (bytes > CommandSize.BYTES_MAX) {
-      refuse(outcome, RequestException.tooLarge().line(), bytes);
-    } else if (request.getSequence() <= 0) {
-      refuse(outcome, "the requests of a session must be numbered from 1", bytes);
-    } else if (!mayUseKeys(command, outcome)) {
-      return;
-    } else if (request.getReadOnly()) {
-      read(request, command, outcome);
-    } else {
-      propose(request, command, outcome);
-    }
-  }
-
-  /// Whether the client may use all keys of a command at once. If not, the command is refused.
-  private boolean mayUseKeys(byte[] command, CommandOutcome.Builder outcome) {
+    Consumer<Answer> done = result -> answer(outcome, result, bytes);
     try {
+      if (bytes > CommandSize.BYTES_MAX) {
+        throw RequestException.tooLarge();
+      }
+      if (request.getSequence() <= 0) {
+        throw invalid("the requests of a session must be numbered from 1");
+      }
       served.requireKeys(client, command);
-      return true;
-    } catch (RequestException problem) {
-      switch (problem.code()) {
-        case NOT_LEADER -> answer(outcome, new Answer.NotLeader(problem.leader()), command.length);
-        case INVALID -> refuse(outcome, problem.line(), command.length);
-        case UNAVAILABLE ->
-            answer(outcome, new Answer.Unavailable(problem.message()), command.length);
-        default ->
-            add(
-                outcome.setRefused(
-                    Refused.newBuilder().setReason(problem.line()).setCode(problem.code().text())),
-                command.length);
-      }
-      return false;
-    }
-  }
-
-  private void read(CommandRequest request, byte[] command, CommandOutcome.Builder outcome) {
-    int bytes = command.length;
-    try {
-      served.checkReadable();
-    } catch (RequestException problem) {
-      if (problem.code() == ErrorCode.UNAVAILABLE) {
-        answer(outcome, new Answer.Unavailable(problem.message()), bytes);
+      if (request.getReadOnly()) {
+        served.checkReadable();
+        served.node().read(command, consistency(request), timeout(request), () -> {}, done);
       } else {
-        refuse(outcome, problem.line(), bytes);
+        served.node().submit(sessionCommand(request, command), timeout(request), done);
       }
-      return;
+    } catch (RequestException problem) {
+      add(failed(outcome, problem), bytes);
     }
-    served
-        .node()
-        .read(
-            command,
-            consistency(request),
-            timeout(request),
-            () -> {},
-            result -> answer(outcome, result, bytes));
   }
 
-  private void propose(CommandRequest request, byte[] command, CommandOutcome.Builder outcome) {
-    int bytes = command.length;
-    SessionCommand proposed;
-    try {
-      proposed = sessionCommand(request, command);
-    } catch (IllegalArgumentException e) {
-      refuse(outcome, String.valueOf(e.getMessage()), bytes);
-      return;
-    }
-    served.node().submit(proposed, timeout(request), result -> answer(outcome, result, bytes));
+  private static RequestException invalid(String message) {
+    return new RequestException(ErrorCode.INVALID, message, "");
   }
 
-  /// @throws IllegalArgumentException if the session fields of the request are invalid
-  private SessionCommand sessionCommand(CommandRequest request, byte[] command) {
+  /// @throws RequestException if the session fields of the request are invalid
+  private SessionCommand sessionCommand(CommandRequest request, byte[] command)
+      throws RequestException {
     RequestId id = new RequestId(request.getSession(), request.getSequence());
-    if (!request.hasSince()) {
-      return served.firstTry(id, command);
-    }
     long settledBelow = request.getSettledBelow() == 0 ? 1 : request.getSettledBelow();
-    return new SessionCommand.Once(
-        new RequestHeader(id, request.getSince(), settledBelow, request.getAfter()), command);
+    try {
+      return request.hasSince()
+          ? new SessionCommand.Once(
+              new RequestHeader(id, request.getSince(), settledBelow, request.getAfter()), command)
+          : served.firstTry(id, command);
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
   }
 
   private static Consistency consistency(CommandRequest request) {
@@ -252,47 +212,39 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
         Math.min(Integer.toUnsignedLong(millis), Limits.TIMEOUT_MAX.toMillis()));
   }
 
-  private void refuse(CommandOutcome.Builder outcome, String reason, int bytes) {
-    add(outcome.setRefused(Refused.newBuilder().setReason(reason)), bytes);
-  }
-
   /// Called by threads of the node.
   private void answer(CommandOutcome.Builder outcome, Answer result, int bytes) {
     switch (result) {
       case Answer.Done done when done.reply().isMadeLater() -> {
         lateReplies.add(new LateReply(outcome, done, bytes));
         wake();
-        return;
       }
-      case Answer.Done done -> outcome.setDone(WireRequestState.done(done.id(), done.reply()));
-      case Answer.Known known
-          when known.requestState() instanceof RequestState.Cancelled cancelled ->
-          outcome.setCancelled(WireRequestState.cancelled(cancelled));
-      case Answer.Known _ -> outcome.setForgotten(Forgotten.getDefaultInstance());
-      case Answer.NotLeader notLeader -> outcome.setNotLeader(notLeader(notLeader.leader()));
-      case Answer.Unavailable unavailable ->
-          outcome.setUnavailable(Unavailable.newBuilder().setReason(unavailable.reason()));
-      case Answer.Denied denied ->
-          outcome.setRefused(
-              Refused.newBuilder()
-                  .setReason(denied.reason() + "; " + denied.hint())
-                  .setCode(ErrorCode.DENIED.text()));
-      case Answer.Indeterminate indeterminate ->
-          outcome.setIndeterminate(Indeterminate.newBuilder().setReason(indeterminate.reason()));
+      case Answer.Done done ->
+          add(outcome.setDone(WireRequestState.done(done.id(), done.reply())), bytes);
+      case Answer.Known(_, RequestState.Cancelled cancelled) ->
+          add(outcome.setCancelled(WireRequestState.cancelled(cancelled)), bytes);
+      default -> add(failed(outcome, served.problem(result)), bytes);
     }
-    add(outcome, bytes);
   }
 
-  private NotLeader.Builder notLeader(@Nullable NodeId leader) {
-    NotLeader.Builder wire = NotLeader.newBuilder();
-    if (leader != null) {
-      wire.setLeader(leader.value());
-    }
-    Address address = served.addressOf(leader);
-    if (address != null) {
-      wire.setAddress(address.toString());
-    }
-    return wire;
+  private static CommandOutcome.Builder failed(
+      CommandOutcome.Builder outcome, RequestException problem) {
+    return switch (problem.code()) {
+      case NOT_LEADER ->
+          outcome.setNotLeader(
+              NotLeader.newBuilder()
+                  .setLeader(Objects.toString(problem.leader(), ""))
+                  .setAddress(Objects.toString(problem.leaderAddress(), "")));
+      case UNAVAILABLE ->
+          outcome.setUnavailable(Unavailable.newBuilder().setReason(problem.message()));
+      case INDETERMINATE ->
+          outcome.setIndeterminate(Indeterminate.newBuilder().setReason(problem.message()));
+      case EXPIRED -> outcome.setForgotten(Forgotten.getDefaultInstance());
+      case DENIED ->
+          outcome.setRefused(
+              Refused.newBuilder().setReason(problem.line()).setCode(problem.code().text()));
+      default -> outcome.setRefused(Refused.newBuilder().setReason(problem.line()));
+    };
   }
 
   /// Creates the text of a reply. Stops early if the client is gone or the text is too long.

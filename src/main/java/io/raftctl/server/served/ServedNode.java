@@ -286,21 +286,20 @@ public record ServedNode(
   /// Changes the members, if this node leads.
   ///
   /// @param done receives the outcome, on any thread, also the caller's; must not block
-  /// @throws RequestException if the request makes no sense, or if another node leads
+  /// @throws RequestException if the request makes no sense
   public void change(MemberRequest requested, Duration timeout, Consumer<? super Answer> done)
       throws RequestException {
     NodeStatus now = node.status();
     if (!now.role().equals("leader")) {
-      throw RequestException.notLeader(now.leader(), addressOf(now.leader()));
+      done.accept(new Answer.NotLeader(now.leader()));
+      return;
     }
     MembershipChange change = requested.from(now.members(), members);
     if (change == null && !settled(now)) {
       // The log already has the requested members, but the entry is not committed and may still be
       // removed.
-      throw new RequestException(
-          ErrorCode.UNAVAILABLE, "another change of the members is in progress", "try again");
-    }
-    if (change == null) {
+      done.accept(new Answer.Unavailable("another change of the members is in progress"));
+    } else if (change == null) {
       done.accept(new Answer.Done(new EntryId(now.term(), now.commitIndex()), Reply.ok("")));
     } else {
       long deadline = System.nanoTime() + timeout.toNanos();
