@@ -75,7 +75,7 @@ final class LiveChoice implements EventChoice {
       case Message.AppendEntries it -> takes(link(peer).entries, nowMicros, it.lastMatch());
       case Message.AppendAccepted it -> takes(link(peer).accepted, nowMicros, it.heldIndex());
       case Message.AppendRejected it -> takes(link(peer).others, nowMicros, it.previous().index());
-      case Message.InstallSnapshot it -> takes(link(peer).others, nowMicros, it.position());
+      case Message.WithChunk it -> takes(link(peer).others, nowMicros, it.chunk().position());
       case Message.EntriesReply it ->
           !it.entries().isEmpty()
               && takes(link(peer).others, nowMicros, it.entries().getLast().index());

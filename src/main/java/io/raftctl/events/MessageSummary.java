@@ -73,7 +73,9 @@ public record MessageSummary(Kind kind, long id, long term, @Nullable Detail det
           new MessageSummary(Kind.VOTE, it.term(), it.term(), new Vote(it.granted(), because));
       case Message.TimeoutNow it -> new MessageSummary(Kind.TRANSFER, it.term(), it.term(), null);
       case Message.InstallSnapshot it ->
-          new MessageSummary(Kind.SNAPSHOT, it.position(), it.term(), null);
+          new MessageSummary(Kind.SNAPSHOT, it.chunk().position(), it.term(), null);
+      case Message.ChunkReply it ->
+          new MessageSummary(Kind.SNAPSHOT, it.chunk().position(), 0, null);
       case Message.EntriesReply it when !it.entries().isEmpty() ->
           new MessageSummary(
               Kind.REPAIR,

@@ -147,7 +147,7 @@ public final class NodeFeed {
   /// parts of a snapshot, which are reported in the next turn.
   public void sends(List<Message> messages) {
     for (Message message : messages) {
-      if (message instanceof Message.InstallSnapshot part) {
+      if (message instanceof Message.WithChunk part) {
         if (watched) {
           snapshotParts.add(part);
         }

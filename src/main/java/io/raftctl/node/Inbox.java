@@ -153,8 +153,8 @@ final class Inbox {
   }
 
   private static long size(Message message) {
-    if (message instanceof Message.InstallSnapshot chunk) {
-      return chunk.data().length;
+    if (message instanceof Message.WithChunk part) {
+      return part.chunk().data().length;
     }
     if (message instanceof Message.EntriesReply reply) {
       return size(reply.entries());

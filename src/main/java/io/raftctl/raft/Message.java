@@ -1,11 +1,9 @@
 package io.raftctl.raft;
 
 import io.raftctl.raft.members.NodeIncarnation;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,7 @@ public sealed interface Message {
   default boolean isBulk() {
     return this instanceof AppendEntries
         || this instanceof EntriesReply
-        || this instanceof InstallSnapshot;
+        || this instanceof WithChunk;
   }
 
   /// A message that carries its sender's current term (§5.1).
@@ -31,12 +29,16 @@ public sealed interface Message {
     long term();
   }
 
-  /// A request for lost entries or for a part of a snapshot, or an answer with entries. It needs no
-  /// term, because an id names the same entry on all nodes and in all terms.
+  /// A request for lost entries or for a part of a snapshot, or the answer to it. It needs no term,
+  /// because an id names the same entry on all nodes and in all terms.
   sealed interface WithoutTerm extends Message {}
 
-  /// A message that only the leader of its term sends. The exception is an [InstallSnapshot] that
-  /// the receiver has asked for.
+  /// A message that carries a part of a snapshot.
+  sealed interface WithChunk extends Message {
+    SnapshotChunk chunk();
+  }
+
+  /// A message that only the leader of its term sends.
   sealed interface FromLeader extends WithTerm {}
 
   /// A request for a vote or a pre-vote.
@@ -171,61 +173,8 @@ public sealed interface Message {
 
   /// The leader sends a part of a snapshot, because it no longer has the entries that the receiver
   /// lacks (§7).
-  ///
-  /// @param position of the first byte of `data` in the snapshot
-  /// @param data empty only at the end of the snapshot: then the leader asks whether the receiver
-  ///   has installed it
-  /// @param term the leader's term; [#ASKED_FOR] in the answer to a [RequestChunk]
-  /// @param checksum CRC32C of `data`
-  record InstallSnapshot(
-      NodeId from,
-      NodeId to,
-      long term,
-      Snapshot snapshot,
-      long position,
-      byte[] data,
-      int checksum)
-      implements FromLeader {
-    /// The term of a part that the receiver has asked for. No leader has this term, and none is
-    /// needed: all that a snapshot holds is committed.
-    public static final long ASKED_FOR = 0;
-
-    /// @throws IllegalArgumentException if the part lies outside of the snapshot
-    public InstallSnapshot {
-      if (position < 0 || position + data.length > snapshot.bytes()) {
-        throw new IllegalArgumentException(
-            "bytes %d to %d of a %s".formatted(position, position + data.length, snapshot));
-      }
-    }
-
-    /// Whether the receiver has asked for this part. Then its term has no meaning.
-    public boolean isAskedFor() {
-      return term == ASKED_FOR;
-    }
-
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof InstallSnapshot same
-          && from.equals(same.from)
-          && to.equals(same.to)
-          && term == same.term
-          && snapshot.equals(same.snapshot)
-          && position == same.position
-          && checksum == same.checksum
-          && Arrays.equals(data, same.data);
-    }
-
-    @Override
-    public int hashCode() {
-      return Objects.hash(from, to, term, snapshot, position, checksum);
-    }
-
-    @Override
-    public String toString() {
-      return "InstallSnapshot[from=%s, to=%s, term=%d, snapshot=%s, position=%d, length=%d]"
-          .formatted(from, to, term, snapshot, position, data.length);
-    }
-  }
+  record InstallSnapshot(NodeId from, NodeId to, long term, SnapshotChunk chunk)
+      implements FromLeader, WithChunk {}
 
   /// The answer to [InstallSnapshot]: how much of the snapshot the sender has, without a gap. Once
   /// it has installed the whole snapshot, it answers with [AppendAccepted] instead.
@@ -298,8 +247,7 @@ public sealed interface Message {
   }
 
   /// The sender has lost entries that only a snapshot of the receiver holds, and knows no leader
-  /// that would send it. The answer is the part of the snapshot that begins at `position`, as an
-  /// [InstallSnapshot] that is asked for.
+  /// that would send it. It asks for the part of the snapshot that begins at `position`.
   record RequestChunk(NodeId from, NodeId to, Snapshot snapshot, long position)
       implements WithoutTerm {
     /// @throws IllegalArgumentException if the snapshot ends before `position`
@@ -309,6 +257,10 @@ public sealed interface Message {
       }
     }
   }
+
+  /// The answer to [RequestChunk].
+  record ChunkReply(NodeId from, NodeId to, SnapshotChunk chunk)
+      implements WithoutTerm, WithChunk {}
 
   /// A node that has lost its term and vote asks for the receiver's term
   /// ([io.raftctl.raft.ReportedTerms]). A learner without a leader sends it too, so that the voters

@@ -11,7 +11,7 @@ final class Outbox {
   private final List<Entry> repair = new ArrayList<>();
   private final List<Entry> append = new ArrayList<>();
   private final List<SnapshotWork.Chunk> sendChunks = new ArrayList<>();
-  private final List<Message.InstallSnapshot> receiveChunks = new ArrayList<>();
+  private final List<Message.WithChunk> receiveChunks = new ArrayList<>();
   private final List<Effects.ReadIndex> readable = new ArrayList<>();
   private final List<Effects.Accepted> accepted = new ArrayList<>();
   private final List<Effects.Refused> refused = new ArrayList<>();
@@ -73,7 +73,7 @@ final class Outbox {
     sendChunks.add(chunk);
   }
 
-  void receiveChunk(Message.InstallSnapshot chunk) {
+  void receiveChunk(Message.WithChunk chunk) {
     receiveChunks.add(chunk);
   }
 

@@ -176,9 +176,6 @@ public final class Raft {
   /// @return false if the message must not be handled: its term is over, or it is a candidate's
   ///   request that this node must ignore (thesis §4.2.3)
   private boolean settleTerm(Message.WithTerm message) {
-    if (message instanceof Message.InstallSnapshot chunk && chunk.isAskedFor()) {
-      return true;
-    }
     if (message instanceof Message.RequestVote request && election.mustIgnore(request)) {
       return false;
     }
@@ -220,8 +217,7 @@ public final class Raft {
       case Message.AppendEntries request -> replication.onAppendEntries(request);
       case Message.AppendAccepted reply -> replication.onAppendAccepted(reply);
       case Message.AppendRejected reply -> replication.onAppendRejected(reply);
-      case Message.InstallSnapshot chunk when chunk.isAskedFor() -> repair.onChunk(chunk);
-      case Message.InstallSnapshot chunk -> snapshots.onInstallSnapshot(chunk);
+      case Message.InstallSnapshot request -> snapshots.onInstallSnapshot(request);
       case Message.SnapshotStored reply -> snapshots.onSnapshotStored(reply);
       case Message.Heartbeat heartbeat -> reads.onHeartbeat(heartbeat);
       case Message.HeartbeatReply reply -> reads.onHeartbeatReply(reply);
@@ -230,6 +226,7 @@ public final class Raft {
       case Message.RequestEntries request -> repair.onRequestEntries(request);
       case Message.EntriesReply reply -> repair.onEntriesReply(reply);
       case Message.RequestChunk request -> snapshots.onRequestChunk(request);
+      case Message.ChunkReply reply -> repair.onChunkReply(reply);
       case Message.RequestTerm request -> election.onRequestTerm(request);
       case Message.TermReply reply -> election.onTermReply(reply);
     }

@@ -140,12 +140,11 @@ final class Repair {
         && state.leader() == null;
   }
 
-  /// Handles a requested part of a snapshot.
-  void onChunk(Message.InstallSnapshot chunk) {
+  void onChunkReply(Message.ChunkReply reply) {
     if (fetch != null
-        && fetch.peer().equals(chunk.from())
-        && fetch.snapshot().equals(chunk.snapshot())) {
-      state.out.receiveChunk(chunk);
+        && fetch.peer().equals(reply.from())
+        && fetch.snapshot().equals(reply.chunk().snapshot())) {
+      state.out.receiveChunk(reply);
     }
   }
 

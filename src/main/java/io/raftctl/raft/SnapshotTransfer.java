@@ -4,6 +4,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.progress.Progress;
 import io.raftctl.raft.progress.TransferProgress;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Transfer of snapshots in place of entries that the leader no longer has (§7): the leader's side
 /// and the follower's.
@@ -48,7 +49,8 @@ final class SnapshotTransfer {
 
   private void sendChunk(NodeId peer, Snapshot snapshot, TransferProgress transfer, long length) {
     state.out.sendChunk(
-        new SnapshotWork.Chunk(peer, state.term, snapshot, transfer.next(), (int) length));
+        new SnapshotWork.Chunk(
+            peer, OptionalLong.of(state.term), snapshot, transfer.next(), (int) length));
     transfer.sent(length);
   }
 
@@ -60,11 +62,7 @@ final class SnapshotTransfer {
       long length = Math.min(chunkMax, snapshot.bytes() - request.position());
       state.out.sendChunk(
           new SnapshotWork.Chunk(
-              request.from(),
-              Message.InstallSnapshot.ASKED_FOR,
-              snapshot,
-              request.position(),
-              (int) length));
+              request.from(), OptionalLong.empty(), snapshot, request.position(), (int) length));
     }
   }
 
@@ -94,18 +92,18 @@ final class SnapshotTransfer {
   ///
   /// While this node loads a snapshot, the first part of another transfer has to wait. A new leader
   /// would remove a joining node that seems to receive no parts. So this part is answered at once.
-  void onInstallSnapshot(Message.InstallSnapshot chunk) {
-    Role.Follower follower = election.onLeaderMessage(chunk.from());
-    EntryId last = chunk.snapshot().last();
+  void onInstallSnapshot(Message.InstallSnapshot request) {
+    Role.Follower follower = election.onLeaderMessage(request.from());
+    EntryId last = request.chunk().snapshot().last();
     if (state.log.contains(last) && last.index() <= state.log.intactUpTo()) {
       state.commitTo(last.index());
       state.accept(follower, last.index());
     } else {
-      if (storing && chunk.position() == 0) {
-        report(chunk.from(), last, 0);
+      if (storing && request.chunk().position() == 0) {
+        report(request.from(), last, 0);
       }
       storing = true;
-      state.out.receiveChunk(chunk);
+      state.out.receiveChunk(request);
     }
   }
 

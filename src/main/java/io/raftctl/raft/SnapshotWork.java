@@ -1,6 +1,7 @@
 package io.raftctl.raft;
 
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The work on snapshots after a turn. The loop installs snapshots and compacts the log. Other
@@ -17,7 +18,7 @@ public record SnapshotWork(
     @Nullable Installation install,
     long compactTo,
     List<Chunk> send,
-    List<Message.InstallSnapshot> receive,
+    List<Message.WithChunk> receive,
     boolean take) {
   /// Nothing to do.
   public static final SnapshotWork NONE = new SnapshotWork(null, 0, List.of(), List.of(), false);
@@ -29,9 +30,17 @@ public record SnapshotWork(
   ///   snapshot only replaces damaged entries. Otherwise the log starts anew after it
   public record Installation(EntryId last, boolean keepsLog) {}
 
-  /// A part of a snapshot to be sent as [Message.InstallSnapshot].
+  /// A part of a snapshot to be read and sent.
   ///
-  /// @param term the sender's term, or [Message.InstallSnapshot#ASKED_FOR]
+  /// @param term the term of this leader; empty if the receiver has requested the part
   /// @param length the length in bytes; 0 asks whether the receiver has installed the snapshot
-  public record Chunk(NodeId to, long term, Snapshot snapshot, long position, int length) {}
+  public record Chunk(NodeId to, OptionalLong term, Snapshot snapshot, long position, int length) {
+    /// The message with the bytes of this part.
+    public Message.WithChunk message(NodeId from, byte[] data, int checksum) {
+      SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, checksum);
+      return term.isPresent()
+          ? new Message.InstallSnapshot(from, to, term.getAsLong(), chunk)
+          : new Message.ChunkReply(from, to, chunk);
+    }
+  }
 }

@@ -25,6 +25,7 @@ import io.raftctl.storage.LogStore;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /// The loop of a node that leads a cluster of one, on a simulated disk. The test calls its turns.
@@ -124,7 +125,8 @@ final class LoneNode {
     work(SnapshotWork.NONE);
     Snapshot taken = storage.held().getLast();
     SnapshotWork.Chunk whole =
-        new SnapshotWork.Chunk(SELF, loop.raft().term(), taken, 0, (int) taken.bytes());
+        new SnapshotWork.Chunk(
+            SELF, OptionalLong.of(loop.raft().term()), taken, 0, (int) taken.bytes());
     work(new SnapshotWork(null, 0, List.of(whole), List.of(), false));
     Message.InstallSnapshot chunk = (Message.InstallSnapshot) sent.removeLast();
     peer.work(new SnapshotWork(null, 0, List.of(), List.of(chunk), false));

@@ -30,10 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// explains the rules.
 final class RaftLostSnapshotTest {
   private static Message.InstallSnapshot snapshot(long term, String terms) {
+    return new Message.InstallSnapshot(id(2), id(1), term, whole(terms));
+  }
+
+  private static SnapshotChunk whole(String terms) {
     List<Entry> entries = log(terms);
     byte[] bytes = encode(entries);
     Snapshot snapshot = new Snapshot(entries.getLast().id(), bytes.length, crc(bytes));
-    return new Message.InstallSnapshot(id(2), id(1), term, snapshot, 0, bytes, crc(bytes));
+    return new SnapshotChunk(snapshot, 0, bytes, crc(bytes));
   }
 
   /// Node 1 of three, which voted for node 2 in term 1. Its log begins after 3@1 and holds 4@1.
@@ -179,11 +183,10 @@ final class RaftLostSnapshotTest {
     @Test
     void entersTheTermOfASnapshotThatItFetches() {
       CoreNode node = lost();
-      Message.InstallSnapshot part =
-          snapshot(Message.InstallSnapshot.ASKED_FOR, "1 1:a 1:b 1:c 3 3:d");
+      SnapshotChunk part = whole("1 1:a 1:b 1:c 3 3:d");
       node.receive(
           new Message.EntriesReply(id(2), id(1), List.of(), List.of(), 7, part.snapshot()));
-      node.receive(part);
+      node.receive(new Message.ChunkReply(id(2), id(1), part));
       assertThat(node.raft().last()).isEqualTo(at(6, 3));
       assertThat(node.disk.syncedHardState()).isEqualTo(new HardState(3, null));
       node.receive(append(3, 1, 2, at(4, 1), "2:x", 4));
@@ -375,9 +378,7 @@ final class RaftLostSnapshotTest {
     }
 
     private Message.InstallSnapshot snapshotTo2(String terms) {
-      Message.InstallSnapshot it = snapshot(1, terms);
-      return new Message.InstallSnapshot(
-          id(1), id(2), 1, it.snapshot(), 0, it.data(), it.checksum());
+      return new Message.InstallSnapshot(id(1), id(2), 1, whole(terms));
     }
 
     /// The newest snapshot of node 1 is damaged too. Node 1 starts from the previous one, and

@@ -122,7 +122,7 @@ final class RaftRepairBySnapshotTest {
       cluster.deliver(CoreCluster.every(Message.RequestEntries.class));
       cluster.deliver(CoreCluster.every(Message.EntriesReply.class));
       cluster.deliver(CoreCluster.every(Message.RequestChunk.class));
-      cluster.drop(CoreCluster.every(Message.InstallSnapshot.class));
+      cluster.drop(CoreCluster.every(Message.WithChunk.class));
     }
     assertThat(cluster.raft(3).damage().prospect()).isEqualTo(Prospect.IN_SNAPSHOT);
     letTimePass(cluster, 40 * Shorthand.ELECTION_TICKS);

@@ -53,7 +53,8 @@ class RaftSnapshotTest {
     byte[] bytes = encode(entries);
     byte[] data = Arrays.copyOfRange(bytes, from, Math.min(to, bytes.length));
     Snapshot snapshot = new Snapshot(entries.getLast().id(), bytes.length, crc(bytes));
-    return new Message.InstallSnapshot(id(2), id(1), term, snapshot, from, data, crc(data));
+    return new Message.InstallSnapshot(
+        id(2), id(1), term, new SnapshotChunk(snapshot, from, data, crc(data)));
   }
 
   private static Message.InstallSnapshot whole(long term, String terms) {
@@ -96,7 +97,7 @@ class RaftSnapshotTest {
     cluster.deliver(CoreCluster.sentBy(3));
     long sent =
         cluster.take(CoreCluster.every(Message.InstallSnapshot.class)).stream()
-            .mapToLong(it -> ((Message.InstallSnapshot) it).data().length)
+            .mapToLong(it -> ((Message.InstallSnapshot) it).chunk().data().length)
             .sum();
     assertThat(sent).isEqualTo(limits.inflightBytesMax());
   }
@@ -109,18 +110,18 @@ class RaftSnapshotTest {
     assertThat(cluster.raft(1).snapshotIndex()).isGreaterThan(underWay.last().index());
     cluster.deliver(CoreCluster.to(3));
     cluster.deliver(CoreCluster.sentBy(3));
-    Message.InstallSnapshot next = nextChunk(cluster);
+    SnapshotChunk next = nextChunk(cluster);
     assertThat(next.snapshot()).isEqualTo(underWay);
     assertThat(next.position()).isPositive();
   }
 
   /// Lets time pass until the leader sends a chunk, which stays on the wire.
-  private static Message.InstallSnapshot nextChunk(CoreCluster cluster) {
+  private static SnapshotChunk nextChunk(CoreCluster cluster) {
     while (true) {
       cluster.heartbeat(1);
       for (Message message : cluster.wire()) {
-        if (message instanceof Message.InstallSnapshot chunk) {
-          return chunk;
+        if (message instanceof Message.InstallSnapshot request) {
+          return request.chunk();
         }
       }
       cluster.deliver(_ -> true);

@@ -5,6 +5,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.statemachine.session.SessionMachine;
@@ -160,8 +161,8 @@ public final class Snapshots {
     for (SnapshotWork.Chunk chunk : work.send()) {
       environment.moving.execute(() -> send(chunk));
     }
-    for (Message.InstallSnapshot chunk : work.receive()) {
-      environment.moving.execute(() -> receive(chunk));
+    for (Message.WithChunk message : work.receive()) {
+      environment.moving.execute(() -> receive(message));
     }
   }
 
@@ -233,16 +234,7 @@ public final class Snapshots {
         store.verify(snapshot);
       }
       byte[] data = store.read(snapshot, chunk.position(), chunk.length());
-      environment.transport.send(
-          List.of(
-              new Message.InstallSnapshot(
-                  self,
-                  chunk.to(),
-                  chunk.term(),
-                  snapshot,
-                  chunk.position(),
-                  data,
-                  checksum(data))));
+      environment.transport.send(List.of(chunk.message(self, data, checksum(data))));
       if (chunk.position() + chunk.length() == snapshot.bytes()) {
         served.add(chunk.to());
       }
@@ -266,42 +258,46 @@ public final class Snapshots {
     reportHeld();
   }
 
-  private void receive(Message.InstallSnapshot chunk) {
+  private void receive(Message.WithChunk message) {
+    NodeId from = message.from();
+    SnapshotChunk chunk = message.chunk();
     Snapshot snapshot = chunk.snapshot();
     if (checksum(chunk.data()) != chunk.checksum()) {
-      report("a chunk of a snapshot from node " + chunk.from() + " is damaged; it is sent again");
+      report("a chunk of a snapshot from node " + from + " is damaged; it is sent again");
       return;
     }
     try {
       AppliedState known = received.get(snapshot.last().index());
       if (store.snapshots().contains(snapshot)) {
-        reportReceived(chunk.from(), snapshot.last(), known);
+        reportReceived(from, snapshot.last(), known);
         return;
       }
-      long stored = store.receive(chunk.term(), snapshot, chunk.position(), chunk.data());
+      long term =
+          message instanceof Message.WithTerm ofLeader ? ofLeader.term() : SnapshotStore.REQUESTED;
+      long stored = store.receive(term, snapshot, chunk.position(), chunk.data());
       if (stored == snapshot.bytes()) {
-        finish(chunk);
+        finish(from, snapshot);
       } else if (stored >= 0) {
-        reportStored(chunk, stored);
+        reportStored(from, snapshot, stored);
       }
     } catch (SnapshotDamagedException e) {
-      report("a snapshot from node " + chunk.from() + " is damaged: " + e.getMessage());
-      reportStored(chunk, 0);
+      report("a snapshot from node " + from + " is damaged: " + e.getMessage());
+      reportStored(from, snapshot, 0);
     } catch (NoRoomException e) {
-      report("cannot store a snapshot from node " + chunk.from() + ": " + e.getMessage());
+      report("cannot store a snapshot from node " + from + ": " + e.getMessage());
       storage.log().removeSpares(); // The leader sends the chunk again.
     } catch (IOException | StorageException e) {
-      report("cannot store a snapshot from node " + chunk.from() + ": " + e.getMessage());
+      report("cannot store a snapshot from node " + from + ": " + e.getMessage());
     }
   }
 
-  private void finish(Message.InstallSnapshot chunk) throws IOException {
+  private void finish(NodeId from, Snapshot snapshot) throws IOException {
     SnapshotStore.Loaded<AppliedState> loaded =
-        store.finish(chunk.snapshot(), AppliedState.loader(machine));
+        store.finish(snapshot, AppliedState.loader(machine));
     EntryId last = loaded.snapshot().last();
     received.put(last.index(), loaded.value());
     store.removeOld();
-    reportReceived(chunk.from(), last, loaded.value());
+    reportReceived(from, last, loaded.value());
     reportHeld();
   }
 
@@ -313,8 +309,8 @@ public final class Snapshots {
             leader, last, members.length == 0 ? null : ConfigurationFormat.decode(members)));
   }
 
-  private void reportStored(Message.InstallSnapshot chunk, long stored) {
-    environment.inbox.accept(new Input.ChunkStored(chunk.from(), chunk.snapshot().last(), stored));
+  private void reportStored(NodeId from, Snapshot snapshot, long stored) {
+    environment.inbox.accept(new Input.ChunkStored(from, snapshot.last(), stored));
   }
 
   private void reportHeld() {

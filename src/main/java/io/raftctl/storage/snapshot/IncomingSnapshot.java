@@ -1,7 +1,6 @@
 package io.raftctl.storage.snapshot;
 
 import io.raftctl.raft.EntryId;
-import io.raftctl.raft.Message;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.Disk;
 import java.io.IOException;
@@ -86,7 +85,7 @@ final class IncomingSnapshot {
   /// from a newer leader, or a newer one of the same leader. Late chunks of an older transfer are
   /// ignored.
   boolean isReplacedBy(long otherTerm, Snapshot other) {
-    return otherTerm == Message.InstallSnapshot.ASKED_FOR
+    return otherTerm == SnapshotStore.REQUESTED
         || otherTerm > term
         || (otherTerm == term && other.last().index() > snapshot.last().index());
   }

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for several threads; only one at a time may save, and one may receive.
 public final class SnapshotStore {
+  /// Stands for the term of a part that this node has requested. No leader has this term.
+  public static final long REQUESTED = 0;
+
   private static final String PREFIX = "snapshot-";
   private static final int INDEX_DIGITS_MAX = 18; // A long holds any number of 18 digits.
   private static final String TEMPORARY = "snapshot.tmp";
@@ -276,9 +279,9 @@ public final class SnapshotStore {
 
   /// Stores a part of a snapshot from a leader, if it continues the stored part.
   ///
-  /// @param term the leader's term, or 0 if this node has requested the part. While one snapshot is
-  ///   being received, an unrequested part of another snapshot is ignored if it comes from an older
-  ///   leader. From the same leader, it is ignored unless its snapshot is newer
+  /// @param term the leader's term, or [#REQUESTED]. While one snapshot is being received, an
+  ///   unrequested part of another snapshot is ignored if it comes from an older leader. From the
+  ///   same leader, it is ignored unless its snapshot is newer
   /// @return how many bytes of the snapshot are stored now; -1 if the part belongs to another
   ///   snapshot and was ignored
   public long receive(long term, Snapshot snapshot, long position, byte[] data) throws IOException {

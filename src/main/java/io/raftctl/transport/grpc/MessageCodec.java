@@ -29,6 +29,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.transport.Address;
 import java.util.ArrayList;
@@ -59,8 +60,8 @@ final class MessageCodec {
   /// The approximate size of the encoded message in bytes.
   static long sizeOf(Message message) {
     long bytes = MESSAGE_BYTES;
-    if (message instanceof Message.InstallSnapshot chunk) {
-      bytes += chunk.data().length;
+    if (message instanceof Message.WithChunk part) {
+      bytes += part.chunk().data().length;
     }
     if (message instanceof Message.AppendEntries append) {
       bytes += sizeOf(append.entries());
@@ -100,7 +101,7 @@ final class MessageCodec {
               AppendRejected.newBuilder()
                   .setPrevious(id(m.previous()))
                   .setLastPossibleMatch(id(m.lastPossibleMatch())));
-      case Message.InstallSnapshot m -> wire.setInstallSnapshot(installSnapshot(m));
+      case Message.WithChunk m -> wire.setInstallSnapshot(installSnapshot(m.chunk()));
       case Message.SnapshotStored m ->
           wire.setSnapshotStored(
               SnapshotStored.newBuilder().setLast(id(m.last())).setPosition(m.position()));
@@ -180,14 +181,14 @@ final class MessageCodec {
         .setChecksum(snapshot.checksum());
   }
 
-  private static InstallSnapshot.Builder installSnapshot(Message.InstallSnapshot message) {
+  private static InstallSnapshot.Builder installSnapshot(SnapshotChunk chunk) {
     return InstallSnapshot.newBuilder()
-        .setLast(id(message.snapshot().last()))
-        .setBytes(message.snapshot().bytes())
-        .setChecksum(message.snapshot().checksum())
-        .setPosition(message.position())
-        .setData(UnsafeByteOperations.unsafeWrap(message.data()))
-        .setDataChecksum(message.checksum());
+        .setLast(id(chunk.snapshot().last()))
+        .setBytes(chunk.snapshot().bytes())
+        .setChecksum(chunk.snapshot().checksum())
+        .setPosition(chunk.position())
+        .setData(UnsafeByteOperations.unsafeWrap(chunk.data()))
+        .setDataChecksum(chunk.checksum());
   }
 
   private static EntryKind kind(Entry.Kind kind) {
@@ -311,6 +312,7 @@ final class MessageCodec {
     }
   }
 
+  /// On the wire, the answer to a request for a chunk is an InstallSnapshot without a term.
   private static Message installSnapshot(InstallSnapshot wire, NodeId from, NodeId to, long term)
       throws MalformedMessageException {
     Snapshot snapshot =
@@ -321,8 +323,10 @@ final class MessageCodec {
       throw new MalformedMessageException("an empty chunk in the middle of a snapshot");
     }
     try {
-      return new Message.InstallSnapshot(
-          from, to, term, snapshot, position, data, wire.getDataChecksum());
+      SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, wire.getDataChecksum());
+      return term == 0
+          ? new Message.ChunkReply(from, to, chunk)
+          : new Message.InstallSnapshot(from, to, term, chunk);
     } catch (IllegalArgumentException outside) {
       throw new MalformedMessageException(String.valueOf(outside.getMessage()));
     }

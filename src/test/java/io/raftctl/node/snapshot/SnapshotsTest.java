@@ -9,6 +9,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.request.RequestId;
 import io.raftctl.simulation.disk.SimulatedDisk;
@@ -99,7 +100,8 @@ class SnapshotsTest {
       CRC32C crc = new CRC32C();
       crc.update(bytes);
       Message.InstallSnapshot chunk =
-          new Message.InstallSnapshot(LEADER, SELF, 1, snapshot, 0, bytes, (int) crc.getValue());
+          new Message.InstallSnapshot(
+              LEADER, SELF, 1, new SnapshotChunk(snapshot, 0, bytes, (int) crc.getValue()));
       snapshots.carryOut(new SnapshotWork(null, 0, List.of(), List.of(chunk), false));
     }
   }

@@ -13,6 +13,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
@@ -279,9 +280,7 @@ public final class CoreNode {
       byte[] bytes = disk.bytes(chunk.snapshot());
       int from = (int) chunk.position();
       byte[] data = Arrays.copyOfRange(bytes, from, from + chunk.length());
-      sent.add(
-          new Message.InstallSnapshot(
-              id, chunk.to(), chunk.term(), chunk.snapshot(), from, data, Shorthand.crc(data)));
+      sent.add(chunk.message(id, data, Shorthand.crc(data)));
     }
     work.receive().forEach(this::store);
     if (work.take() && applied.size() > raft.snapshotIndex()) {
@@ -290,7 +289,8 @@ public final class CoreNode {
   }
 
   /// Stores a chunk if it continues the stored ones.
-  private void store(Message.InstallSnapshot chunk) {
+  private void store(Message.WithChunk message) {
+    SnapshotChunk chunk = message.chunk();
     Snapshot snapshot = chunk.snapshot();
     if (!snapshot.equals(incomingSnapshot)) {
       incomingSnapshot = snapshot;
@@ -301,14 +301,14 @@ public final class CoreNode {
       incoming = longer.put(incoming).put(chunk.data()).array();
     }
     if (incoming.length < snapshot.bytes()) {
-      fromDisk.add(new Input.ChunkStored(chunk.from(), snapshot.last(), incoming.length));
+      fromDisk.add(new Input.ChunkStored(message.from(), snapshot.last(), incoming.length));
       return;
     }
     assert Shorthand.crc(incoming) == snapshot.checksum() : "another snapshot than announced";
     if (!disk.snapshots().contains(snapshot)) {
       disk.hold(snapshot, incoming);
     }
-    fromDisk.add(new Input.SnapshotReceived(chunk.from(), snapshot.last(), members(incoming)));
+    fromDisk.add(new Input.SnapshotReceived(message.from(), snapshot.last(), members(incoming)));
     fromDisk.add(new Input.SnapshotsHeld(disk.snapshots()));
   }
 

@@ -70,13 +70,13 @@ final class Narrator {
                       : "");
           case Message.AppendRejected reply ->
               "lacks %s, may agree at %s".formatted(reply.previous(), reply.lastPossibleMatch());
-          case Message.InstallSnapshot chunk ->
+          case Message.WithChunk part ->
               "up to %s, bytes %s to %s of %s"
                   .formatted(
-                      chunk.snapshot().last(),
-                      chunk.position(),
-                      chunk.position() + chunk.data().length,
-                      chunk.snapshot().bytes());
+                      part.chunk().snapshot().last(),
+                      part.chunk().position(),
+                      part.chunk().position() + part.chunk().data().length,
+                      part.chunk().snapshot().bytes());
           case Message.SnapshotStored reply ->
               "up to %s, %s bytes".formatted(reply.last(), reply.position());
           case Message.Heartbeat heartbeat ->

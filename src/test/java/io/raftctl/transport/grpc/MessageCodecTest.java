@@ -20,6 +20,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import java.util.Collections;
@@ -51,9 +52,17 @@ class MessageCodecTest {
         new Message.VoteReply(ONE, TWO, 3, false),
         new Message.AppendEntries(ONE, TWO, 3, new EntryId(2, 9), List.of(NO_OP), 7),
         new Message.InstallSnapshot(
-            ONE, TWO, 3, new Snapshot(new EntryId(2, 9), 1L << 40, -1), 5, new byte[] {1}, -2),
+            ONE,
+            TWO,
+            3,
+            new SnapshotChunk(
+                new Snapshot(new EntryId(2, 9), 1L << 40, -1), 5, new byte[] {1}, -2)),
         new Message.InstallSnapshot(
-            ONE, TWO, 3, new Snapshot(new EntryId(2, 9), 77, 5), 77, new byte[0], 0),
+            ONE,
+            TWO,
+            3,
+            new SnapshotChunk(new Snapshot(new EntryId(2, 9), 77, 5), 77, new byte[0], 0)),
+        new Message.ChunkReply(ONE, TWO, new SnapshotChunk(SNAPSHOT, 0, new byte[] {1}, -2)),
         new Message.SnapshotStored(ONE, TWO, 3, new EntryId(2, 9), 1L << 39),
         new Message.AppendAccepted(ONE, TWO, 3, 11, 12, true),
         new Message.AppendAccepted(ONE, TWO, 3, 11, 14, true),

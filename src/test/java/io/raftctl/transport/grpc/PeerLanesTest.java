@@ -15,6 +15,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
@@ -79,7 +80,8 @@ class PeerLanesTest {
       messages.add(
           new Message.AppendEntries(ONE, TWO, 1, EntryId.NONE, List.of(entry, entry(2)), 0));
       messages.add(
-          new Message.InstallSnapshot(ONE, TWO, 1, new Snapshot(LAST, 3, 0), 0, new byte[3], 0));
+          new Message.InstallSnapshot(
+              ONE, TWO, 1, new SnapshotChunk(new Snapshot(LAST, 3, 0), 0, new byte[3], 0)));
       messages.add(new Message.Heartbeat(ONE, TWO, 1, i, 0));
       messages.add(new Message.RequestVote(ONE, TWO, 1, LAST, false));
       messages.add(new Message.HeartbeatReply(ONE, TWO, 1, i, false));
