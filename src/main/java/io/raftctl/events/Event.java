@@ -34,7 +34,7 @@ public record Event(
   /// nodes.
   public record Appends(EntryId id, EntryContent entry) implements Occurrence {}
 
-  /// An entry that was committed before the reader connected.
+  /// An entry that was committed before the reader connected, or before this leader was elected.
   public record Holds(EntryId id, EntryContent entry) implements Occurrence {}
 
   /// A leader has committed all entries up to `index`.

@@ -7,6 +7,7 @@ import io.raftctl.events.EventJson;
 import io.raftctl.events.NodeFeed;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
 import java.io.IOException;
@@ -67,33 +68,44 @@ public final class LocalEvents implements EventSource {
     List<Event> events = reader.next();
     events.removeIf(event -> event.atMicros() <= request.afterMicros());
     Event state = reader.state();
+    NewestEntries newest = new NewestEntries();
     if (state != null) {
-      events.addAll(newestEntries(upTo));
+      newest.addTo(events, upTo);
       events.add(state);
     }
     pass(events, format, upTo, sink);
     while (request.follows()) {
       Thread.sleep(request.purpose().pauseMillis());
       upTo = clockMicros.getAsLong() - ADDING_MICROS_MAX;
-      pass(reader.next(), format, upTo, sink);
+      events = reader.next();
+      newest.addTo(events, upTo);
+      pass(events, format, upTo, sink);
     }
   }
 
-  /// The last committed entries, for a new reader. The node reports no entries as events while it
-  /// has no readers.
-  private List<Event> newestEntries(long atMicros) {
-    NodeStatus status = node.status();
-    if (!status.role().equals("leader")) {
-      return List.of(); // The leader reports the same entries.
-    }
-    try {
-      long first = Math.max(status.firstIndex(), status.commitIndex() - ENTRIES_MAX + 1);
-      return node.committed(first).stream()
-          .map(entry -> new Event.Holds(entry.id(), EntryStart.of(entry)))
-          .map(held -> new Event(atMicros, id, held, null))
-          .toList();
-    } catch (DamagedEntryException e) {
-      return List.of();
+  /// Reports the last committed entries to one reader, once for each term in which this node leads.
+  /// The reader may lack their texts: a node without readers reports no entries, and the last
+  /// events of a killed leader are lost.
+  private final class NewestEntries {
+    private long reportedTerm;
+
+    void addTo(List<Event> events, long atMicros) {
+      NodeStatus status = node.status();
+      // A new leader does not know all committed entries until it has caught up.
+      if (!status.role().equals("leader") || status.term() == reportedTerm || !node.hasCaughtUp()) {
+        return;
+      }
+      reportedTerm = status.term();
+      long commitIndex = node.status().commitIndex();
+      try {
+        long first = Math.max(status.firstIndex(), commitIndex - ENTRIES_MAX + 1);
+        for (Entry entry : node.committed(first)) {
+          Event.Holds held = new Event.Holds(entry.id(), EntryStart.of(entry));
+          events.add(new Event(atMicros, id, held, null));
+        }
+      } catch (DamagedEntryException e) {
+        // The page shows these entries without their texts.
+      }
     }
   }
 

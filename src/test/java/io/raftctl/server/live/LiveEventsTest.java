@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,25 @@ class LiveEventsTest {
       assertThat(reader.events())
           .anyMatch(
               event -> "holds".equals(event.get("what")) && "put a 1".equals(event.get("command")));
+    }
+  }
+
+  /// The reader asks for the events of a follower only, as if those of the leader were lost.
+  @Test
+  void newLeaderReportsTheLastEntriesOfTheOldOne() throws Exception {
+    String old = leader();
+    String next = old.equals("1") ? "2" : "1";
+    Predicate<JsonObject> isHeld =
+        event -> "holds".equals(event.get("what")) && "put b 2".equals(event.get("command"));
+    try (EventReader reader = new EventReader(cluster.address(next), "?node=" + next, "")) {
+      Await.until("the node runs", () -> Boolean.TRUE.equals(reader.state(next).get("up")));
+      write("b 2");
+      String target = "{\"target\": \"" + next + "\"}";
+      Await.until(
+          "the node leads",
+          () -> cluster.post(old, "/v1/leader/transfer", target).statusCode() == 200);
+
+      Await.until("the entry is reported", () -> reader.has(isHeld));
     }
   }
 
