@@ -3,7 +3,8 @@ package io.raftctl.benchmark;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The phase of a run. The thread that controls the run shares it with those of the load.
+/// The phase of a run. The thread that controls the run shares it with the threads that send the
+/// requests.
 final class LoadProgress {
   private enum Phase {
     /// Every key is written once, so that every read finds a value.

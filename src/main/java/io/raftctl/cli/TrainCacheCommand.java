@@ -49,10 +49,11 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// `train-cache`: runs typical commands once, so that the JVM can record the classes that they
 /// need, and for nodes also which code is used most.
 ///
-/// The launcher runs it if it finds no cache for short commands, for those with TLS, or for nodes
-/// and other long runs. It needs only a temporary directory, prints nothing, and uses no existing
-/// cluster. To train for nodes, it starts two nodes in its own process. To train for short
-/// commands, it starts a node in another process, so that their cache holds no classes of a node.
+/// There are three caches: one for short commands, one for short commands with TLS, and one for
+/// nodes and other long runs. The launcher runs this command if it finds a cache missing. It needs
+/// only a temporary directory, prints nothing, and uses no existing cluster. To train for nodes, it
+/// starts two nodes in its own process. To train for short commands, it starts a node in another
+/// process, so that their cache holds no classes of a node.
 final class TrainCacheCommand implements Subcommand {
   /// Training runs with the lowest priority, so an election may take long.
   private static final Duration LEADER_TIME_MAX = Duration.ofSeconds(30);

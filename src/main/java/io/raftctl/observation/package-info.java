@@ -4,12 +4,15 @@
 /// NodeReport, one for each node  ->  Observation  ->  leader(), converged()
 /// ```
 ///
-/// Five parts of raftctl collect such reports: a node for its status of the whole cluster
-/// (`server`), `raftctl wait` (`cli.operator`), the prompt, `bench` and `torture` for their nodes
-/// (`cluster`), a script for its simulated nodes (`simulation`), and `raftctl explain` for recorded
-/// or running nodes (`page.explanation`). [io.raftctl.observation.Observation] has the rules that
-/// all five use. The script of the page (`basics.js`) has a copy of the rule for the leader, and a
-/// test compares both.
+/// Five parts of raftctl collect such reports:
+/// - `server`, for a node's status of the whole cluster
+/// - `cli.operator`, for `raftctl wait`
+/// - `cluster`, for the nodes of the prompt, of `bench` and of `torture`
+/// - `simulation`, for the nodes of a script
+/// - `page.explanation`, for `raftctl explain`
+///
+/// [io.raftctl.observation.Observation] has the rules that all five use. The script of the page
+/// (`basics.js`) has a copy of the rule for the leader, and a test compares both.
 ///
 /// Imports nothing of the project, reads no clock and starts no thread.
 @NullMarked

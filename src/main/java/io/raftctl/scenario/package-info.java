@@ -12,6 +12,7 @@
 /// while a line waits. Only simulated clusters have `rot`, `wait log`, `cut` between groups,
 /// `pause` with a time, the commands of `ActionVerbs`, and the settings, which precede all other
 /// lines (`ScenarioSetup`). On processes, the setting `nodes` only checks the number of nodes.
+/// Simulated clusters lack some commands of the prompt, such as `block` and `unblock`.
 /// [io.raftctl.scenario.BuiltInScenarios] are the scripts that come with raftctl.
 @NullMarked
 package io.raftctl.scenario;

@@ -21,7 +21,7 @@
 /// 6. The package `coverage`: how much the seeds have tested.
 ///
 /// The packages `config` and `fault` describe a world and its faults. `time` has the event queue
-/// and the trace, `observers` the records of a run for its user.
+/// and the trace, and `observers` records a run for reports and pages.
 ///
 /// The loop, the core, the storage format, recovery, pending requests, the state machine and the
 /// choice of peers' addresses are production code. Threads, gRPC with its wire format, and the real

@@ -10,7 +10,7 @@ import java.time.Duration;
 /// @param action the fault and its nodes, in a few words
 /// @param effects how often the fault had an effect, in the unit of [Fault#effects]; with 0 the
 ///   round proves nothing
-/// @param load the time with clients
+/// @param load the time in which the clients sent requests
 /// @param broken the time from the start of the fault to its end
 /// @param gap the longest time in which none of the counters' commands was acknowledged
 /// @param commands the outcomes of the counters' commands

@@ -13,7 +13,8 @@
 ///
 /// Read `Torture` first: it runs the rounds. Each round ends with all faults healed and no client
 /// at work, so that the results can be compared exactly. The seed determines the faults. The
-/// affected nodes also depend on the current leader, and the timing on processes and the network.
+/// affected nodes also depend on the current leader. The timing depends on the processes and the
+/// network.
 @NullMarked
 package io.raftctl.torture;
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.OptionSpec;
 ///
 /// No option takes the token itself, because other users of the machine can see command lines.
 public final class TokenOption {
-  /// The maximum number of bytes kept. A token with a byte-order mark and blanks is shorter.
+  /// The maximum number of bytes kept. A token is shorter, even with a byte-order mark and blanks.
   private static final int BYTES_MAX = 1024;
 
   private final OptionSpec file =

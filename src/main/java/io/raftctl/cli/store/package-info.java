@@ -8,9 +8,9 @@
 ///
 /// Read [io.raftctl.client.store] first.
 ///
-/// `keys`, and without the options in docs/store.md also `get`, `put` and `del`, send text
-/// commands. These also work with earlier releases and with a program behind `--exec` that supports
-/// them.
+/// `keys` sends a text command. So do `get`, `put` and `del`, unless they have an option from
+/// docs/store.md. Text commands also work with earlier releases and with a program behind `--exec`
+/// that supports them.
 @NullMarked
 package io.raftctl.cli.store;
 

@@ -25,16 +25,16 @@
 ///    Matching, §5.3). So any node that has an entry with this name has the same entry, in every
 ///    role and term. Therefore requests and answers carry no terms. The stored checksum is compared
 ///    as well.
-/// 2. **Promises are kept.** A vote compares the last name of the log, whether its data are lost or
-///    not (§5.4.1). So no node is elected that lacks an entry which this node once accepted. The
-///    proof of Leader Completeness requires only that a voter *knows* the entry.
+/// 2. **Promises are kept.** A vote compares the name of the log's last entry, whether its data are
+///    lost or not (§5.4.1). So no node is elected that lacks an entry which this node once
+///    accepted. The proof of Leader Completeness requires only that a voter *knows* the entry.
 /// 3. **Lost entries do not count.** A follower accepts entries only up to its first lost one. A
 ///    leader has lost none: it steps down when it finds a loss, and a node with a loss does not
 ///    campaign. So every newly committed entry is whole on a majority of disks.
 /// 4. **A loss ends in one of three ways.** The entry is repaired by (1). Or a leader replaces it,
 ///    because it was never committed (§5.3), as it would have replaced the whole entry. Or a
 ///    snapshot covers it. No node ever guesses that a lost entry was not committed.
-/// 5. **Nothing is applied behind a lost entry.** So a state machine gets each entry in order, or
+/// 5. **No entry after a lost one is applied.** So a state machine gets each entry in order, or
 ///    waits.
 ///
 /// Why the repair succeeds if some node has each entry whole: nodes with losses ask all others. So
@@ -61,7 +61,7 @@
 ///   help even without a leader.
 /// - **The node votes by the names in its log**: its last entry, or the base if the log is empty.
 ///   That is at least as much as it has ever accepted.
-/// - **The entries behind the base are whole, so a quorum may rely on them.** Otherwise the cluster
+/// - **The entries after the base are whole, so a quorum may rely on them.** Otherwise the cluster
 ///   could wait forever: a new snapshot may become possible only when these entries are committed.
 ///   So the node reports two indexes. The leader counts it for commits up to `vouchedIndex`, which
 ///   includes these entries. Its `matchIndex` stays before the base, so that no leader takes it for

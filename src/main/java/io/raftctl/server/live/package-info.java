@@ -7,7 +7,8 @@
 /// ```
 ///
 /// Read [io.raftctl.server.live.LiveEvents] first, then [io.raftctl.server.live.ClusterEvents],
-/// which merges the nodes into one order of time. Only `LocalEvents` needs a node in this process.
+/// which merges the events of all nodes in the order of their times. Only `LocalEvents` needs a
+/// node in this process.
 @NullMarked
 package io.raftctl.server.live;
 

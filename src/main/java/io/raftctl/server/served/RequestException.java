@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A negative answer to a request: what happened and what to do next, in one line each.
+/// The error with which a request is answered: what happened and what to do next, in one line each.
 public final class RequestException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -1,8 +1,8 @@
 /// Measures how much the seeds have tested, so that a run without findings means something.
 ///
-/// There are three numbers. **Pairs** are combinations of a role, a kind of input, and a result of
-/// the core's step. A turn with several kinds of inputs does not count, because its result cannot
-/// be attributed to one of them. **Marks** are events that some seeds must reach
+/// There are three numbers. A **pair** is an input of some kind to a node in some role, together
+/// with a result of the core's step. A turn with several kinds of inputs does not count, because
+/// its result cannot be attributed to one of them. **Marks** are events that some seeds must reach
 /// ([io.raftctl.simulation.coverage.Mark]); the missing ones are listed. **States** are the
 /// different states of a whole cluster ([io.raftctl.simulation.coverage.ClusterStates]).
 ///

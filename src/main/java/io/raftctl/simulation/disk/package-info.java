@@ -6,9 +6,9 @@
 /// Two kinds of damage affect synced bytes of the log while a node is down.
 /// [io.raftctl.simulation.disk.EntryRot] flips bits in the data of one entry. In
 /// [io.raftctl.simulation.disk.MisdirectedWrite], a write went to the wrong place, and
-/// `WriteDamage` finds the entries that this destroys. Of each record, both leave the header or its
-/// copy intact, because a repair needs one of them. Both report the entries that lost their data,
-/// so that the invariants allow for these losses.
+/// `WriteDamage` finds the entries that this destroys. Neither kind destroys both the header of a
+/// record and its copy, because a repair needs one of them. Both kinds report the entries that lost
+/// their data, so that the invariants allow for these losses.
 ///
 /// The package imports `storage` and the ids of `raft`, and nothing of the package `node`.
 @NullMarked

@@ -9,10 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The faults of one world: those that the user has chosen, or else those that the seed has drawn.
 ///
-/// If the user has chosen faults, each world has all of them and no others. Only a lost disk,
-/// changes of the members, and damaged entries exclude each other: each world has one of those that
-/// were chosen. (Bit rot without damaged entries still damages votes and snapshots.) If the user
-/// has chosen all, faults without a name occur as the seed has drawn them.
+/// If the user has chosen faults, each world has all of them and no others. The exceptions are a
+/// lost disk, changes of the members, and damaged entries, which exclude each other: if several of
+/// them were chosen, each world has one. (Bit rot without damaged entries still damages votes and
+/// snapshots.)
+///
+/// Some faults, such as pauses and lost messages, have no [NamedFault]. These faults without a name
+/// occur as the seed has drawn them, unless the user has chosen something other than `all`.
 public final class ActiveFaults {
   private final @Nullable Set<NamedFault> named;
   private final boolean all;

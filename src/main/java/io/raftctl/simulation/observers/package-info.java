@@ -1,4 +1,4 @@
-/// The records of a run for its user, in addition to the result.
+/// The observers of a run, which record its coverage, its trace, its history and its events.
 ///
 /// [io.raftctl.simulation.observers.RunObservers] has all of them; they do not affect the run. Of
 /// the simulation, the package imports only `coverage`.

@@ -2,8 +2,8 @@ package io.raftctl.simulation.script;
 
 import java.util.Locale;
 
-/// A use of the store with revisions. The numbers of the client and its request determine the
-/// details, such as the keys.
+/// The kind of a simulated client's request to the store with revisions. The details, such as the
+/// keys, are derived from the number of the client and the number of the request.
 public enum StoreRequest {
   PUT,
   /// Deletes a range of keys.

@@ -28,8 +28,8 @@
 /// **Forgetting.** With each request, a client states the lowest sequence whose outcome it may
 /// still need. Requests below it are forgotten. If there are too many sessions or they take too
 /// much memory, the least recently used ones expire, in the order of the log. A single session that
-/// grows too large forgets its lowest sequences. A forgotten request never runs again, because
-/// nothing below a session's floor does.
+/// grows too large forgets its lowest sequences. A forgotten request never runs again, because a
+/// session runs no request below the lowest sequence that it still remembers (its floor).
 ///
 /// **Out of order.** Sequences may come with gaps and in any order. A client that needs an order
 /// names the request that each one must follow

@@ -73,8 +73,8 @@ public final class KeyValueStore implements StateMachine {
 
   private volatile Runnable onChange = () -> {};
 
-  /// The work that is done for the next command; null if it needs none. Owned by the thread that
-  /// applies the log.
+  /// The deletion that [#prepare] has begun for the next command; null if that command needs no
+  /// preparation. Owned by the thread that applies the log.
   private @Nullable LongDeletion prepared;
 
   /// A store whose size only the heap limits.

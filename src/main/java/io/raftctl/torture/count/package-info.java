@@ -1,4 +1,4 @@
-/// Counts keys up under load, and checks the results on every node.
+/// Increments counters under load, and checks their values on every node.
 /// [io.raftctl.torture.count.CounterLoad] runs several [io.raftctl.torture.count.Counter]s.
 /// Afterwards [io.raftctl.torture.count.CounterChecker] resolves unknown outcomes and reads the
 /// values of every node, and `CounterVerdict` finds violations.

@@ -97,8 +97,8 @@ public sealed interface Request {
     DESCENDING
   }
 
-  /// The part of a key that a sort or a comparison uses. Requests in the log contain the position
-  /// in this list.
+  /// The part of a key that a sort or a comparison uses. Requests in the log store the position of
+  /// a constant, so the order must not change.
   enum Target {
     KEY,
     VERSION,
