@@ -73,7 +73,7 @@ complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l initial-cluster -x 
 complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l initial-cluster-state -x -d 'new, or existing to join (default: new).'
 complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l initial-cluster-token -x -d 'Name of a new cluster (default: etcd-cluster).'
 complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l heartbeat-interval -x -d 'Time between heartbeats (default: 100).'
-complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l election-timeout -x -d 'Time without a leader (default: 1000).'
+complete -c raftctl -n '__fish_seen_subcommand_from etcd' -l election-timeout -x -d 'Wait before an election (default: 1000).'
 
 complete -c raftctl -n __fish_use_subcommand -a submit -d 'Submit a command, and print its reply once it is applied'
 complete -c raftctl -n '__fish_seen_subcommand_from submit' -s h -l help -d 'Show this help.'
@@ -413,7 +413,7 @@ complete -c raftctl -n '__fish_seen_subcommand_from bench' -s o -l output -x -a 
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -s e -l endpoints -x -d 'The cluster to measure (default: a temporary one).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -s n -l nodes -x -d 'Number of nodes of the temporary cluster (default: 3).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -l data -x -a '(__fish_complete_directories)' -d 'Directory for the temporary cluster (default: the current directory).'
-complete -c raftctl -n '__fish_seen_subcommand_from bench' -l jvm -x -a 'fast small' -d 'Java settings of the temporary nodes: fast, or small as in local-cluster.'
+complete -c raftctl -n '__fish_seen_subcommand_from bench' -l jvm -x -a 'fast small' -d 'Java settings of the temporary nodes: fast, or small as in local-cluster (default: small for start and idle, else fast).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -l clients -x -d 'Number of concurrent requests (default: 256).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -l connections -x -d 'Number of connections of the clients (default: 1).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -l keys -x -d 'Number of keys (default: 10000).'
@@ -426,7 +426,7 @@ complete -c raftctl -n '__fish_seen_subcommand_from bench' -l timeout -x -d 'Tim
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -l runs -x -d 'Repetitions (default: start 5, failover 10, command 20).'
 complete -c raftctl -n '__fish_seen_subcommand_from bench' -a 'load start failover idle command'
 
-complete -c raftctl -n __fish_use_subcommand -a simulate -d 'Test real nodes on simulated disks, networks and clocks'
+complete -c raftctl -n __fish_use_subcommand -a simulate -d 'Test the code of a node on simulated disks, networks and clocks'
 complete -c raftctl -n '__fish_seen_subcommand_from simulate' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__fish_seen_subcommand_from simulate' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__fish_seen_subcommand_from simulate' -l seed -x -d 'Run only this seed; with --time, the first one.'
@@ -464,7 +464,7 @@ complete -c raftctl -n '__fish_seen_subcommand_from check' -l model -x -a 'regis
 complete -c raftctl -n '__fish_seen_subcommand_from check' -l initial -x -d 'The value of each register before the history (default: no value).'
 complete -c raftctl -n '__fish_seen_subcommand_from check' -l format -x -a 'raftctl jepsen-edn porcupine-etcd knossos' -d 'The file'\''s format: raftctl, jepsen-edn, porcupine-etcd, knossos (default: detected).'
 complete -c raftctl -n '__fish_seen_subcommand_from check' -l time -x -d 'Stop after this time (default: no limit).'
-complete -c raftctl -n '__fish_seen_subcommand_from check' -l html -r -F -d 'The page to write if the history is not linearizable (default: HISTORY.html in this directory).'
+complete -c raftctl -n '__fish_seen_subcommand_from check' -l html -r -F -d 'The page to write if the history is not linearizable (default: HISTORY.html in the current directory).'
 complete -c raftctl -n '__fish_seen_subcommand_from check' -F
 
 complete -c raftctl -n __fish_use_subcommand -a scenario -d 'Run a script on a simulated cluster'

@@ -21,12 +21,12 @@ final class LiveChoice implements EventChoice {
   private final RateLimit states = new RateLimit(25, 12);
   private final RateLimit fewStates = new RateLimit(3, 1);
   private final Sample entries = new Sample();
-  private final TreeMap<NodeId, Link> links = new TreeMap<>();
+  private final TreeMap<NodeId, LinkSamples> links = new TreeMap<>();
   private boolean isViewed;
   private long busyUntilMicros;
 
   /// The messages between this node and a peer, in both directions.
-  private static final class Link {
+  private static final class LinkSamples {
     final Sample heartbeats = new Sample();
     final Sample entries = new Sample();
     final Sample accepted = new Sample();
@@ -88,10 +88,10 @@ final class LiveChoice implements EventChoice {
     };
   }
 
-  private Link link(NodeId peer) {
-    Link known = links.get(peer);
+  private LinkSamples link(NodeId peer) {
+    LinkSamples known = links.get(peer);
     if (known == null) {
-      known = new Link();
+      known = new LinkSamples();
       links.put(peer, known);
     }
     return known;

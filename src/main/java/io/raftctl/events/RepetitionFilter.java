@@ -27,7 +27,7 @@ public final class RepetitionFilter implements Consumer<Event> {
 
   private final Consumer<Event> listener;
   private final Map<Kind, Integer> passed = new EnumMap<>(Kind.class);
-  private final TreeMap<String, Round> rounds = new TreeMap<>();
+  private final TreeMap<String, LastRound> rounds = new TreeMap<>();
 
   /// The messages on their way that were passed on.
   private final TreeMap<String, Integer> underWay = new TreeMap<>();
@@ -42,7 +42,7 @@ public final class RepetitionFilter implements Consumer<Event> {
   private final TreeSet<NodeId> reached = new TreeSet<>();
 
   /// The last round of one node and kind.
-  private record Round(long atMicros, long number, boolean isPassed) {}
+  private record LastRound(long atMicros, long number, boolean isPassed) {}
 
   /// @param listener takes the events that are passed on
   public RepetitionFilter(Consumer<Event> listener) {
@@ -104,11 +104,11 @@ public final class RepetitionFilter implements Consumer<Event> {
 
   private boolean isInPassedRound(long nowMicros, NodeId from, Kind kind) {
     String name = from + " " + kind;
-    Round last = rounds.getOrDefault(name, new Round(-1, 0, false));
+    LastRound last = rounds.getOrDefault(name, new LastRound(-1, 0, false));
     int before = passed.getOrDefault(kind, 0);
     if (last.atMicros() != nowMicros) {
       long oneOf = 1L << (2 * Math.min(16, before / MESSAGES_PER_LEVEL));
-      last = new Round(nowMicros, last.number() + 1, last.number() % oneOf == 0);
+      last = new LastRound(nowMicros, last.number() + 1, last.number() % oneOf == 0);
       rounds.put(name, last);
     }
     if (last.isPassed()) {

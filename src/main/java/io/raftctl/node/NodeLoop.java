@@ -1,9 +1,9 @@
 package io.raftctl.node;
 
-import io.raftctl.node.room.DiskSpaceGuard;
-import io.raftctl.node.room.MemoryGuard;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.Snapshots;
+import io.raftctl.node.space.DiskSpaceGuard;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;

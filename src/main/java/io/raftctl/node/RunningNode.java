@@ -2,11 +2,11 @@ package io.raftctl.node;
 
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.reply.ReplyWatch;
-import io.raftctl.node.room.HeapMemory;
-import io.raftctl.node.room.MemoryGuard;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
+import io.raftctl.node.space.HeapMemory;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.node.time.LeaseClock;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.node.time.PeerDistances;
@@ -221,20 +221,19 @@ public final class RunningNode implements Node {
           new Answer.Denied("this session is reserved for nodes", "draw another one at random"));
       return;
     }
-    String objection = objection(command);
-    if (objection != null) {
-      done.accept(
-          new Answer.Denied(objection, "send it as a read, which needs no entry in the log"));
+    String reason = reasonToRefuse(command);
+    if (reason != null) {
+      done.accept(new Answer.Denied(reason, "send it as a read, which needs no entry in the log"));
       return;
     }
     Input.Propose proposal = pending.propose(command, ticks(timeout), done);
     enter(proposal.ticket(), proposal);
   }
 
-  private @Nullable String objection(SessionCommand command) {
+  private @Nullable String reasonToRefuse(SessionCommand command) {
     return switch (command) {
-      case SessionCommand.Plain plain -> machine.objection(plain.command());
-      case SessionCommand.Once once -> machine.objection(once.command());
+      case SessionCommand.Plain plain -> machine.reasonToRefuse(plain.command());
+      case SessionCommand.Once once -> machine.reasonToRefuse(once.command());
       case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> null;
     };
   }

@@ -44,7 +44,7 @@ import java.util.TreeSet;
 /// Entries that were committed before the loss stay committed. They are in the log, and their terms
 /// keep out every earlier leader.
 final class ReportedTerms {
-  private record Report(long term, List<NodeId> members) {}
+  private record TermReport(long term, List<NodeId> members) {}
 
   private final NodeId self;
 
@@ -54,7 +54,7 @@ final class ReportedTerms {
   /// The term that this node's log proves.
   private final long termOfLog;
 
-  private final SortedMap<NodeId, Report> reports = new TreeMap<>();
+  private final SortedMap<NodeId, TermReport> reports = new TreeMap<>();
   private int ticksLeft;
 
   ReportedTerms(NodeId self, long number, long termOfLog) {
@@ -85,7 +85,7 @@ final class ReportedTerms {
   /// @param members the members that the sender reports
   void take(NodeId from, long answered, long term, List<NodeId> members) {
     if (answered == number) {
-      reports.put(from, new Report(term, members));
+      reports.put(from, new TermReport(term, members));
     }
   }
 
@@ -105,7 +105,7 @@ final class ReportedTerms {
   /// Once no member is missing: the highest term in which this node can have voted.
   long termMax() {
     long max = termOfLog;
-    for (Report report : reports.values()) {
+    for (TermReport report : reports.values()) {
       max = Math.max(max, report.term);
     }
     return max;

@@ -40,8 +40,8 @@ final class ClientVerbs {
   private static final int NEGATIVE = 1;
 
   /// The options of a line and its other words, parsed like a command line.
-  private record Options(List<String> words, Duration timeout, Consistency consistency) {
-    static Options of(List<String> given) throws ClusterException {
+  private record LineOptions(List<String> words, Duration timeout, Consistency consistency) {
+    static LineOptions of(List<String> given) throws ClusterException {
       List<String> words = new ArrayList<>();
       Duration timeout = TIMEOUT;
       Consistency consistency = Consistency.LINEARIZABLE;
@@ -66,7 +66,7 @@ final class ClientVerbs {
           }
         }
       }
-      return new Options(words, timeout, consistency);
+      return new LineOptions(words, timeout, consistency);
     }
 
     private static Consistency consistency(String text) throws ClusterException {
@@ -98,7 +98,7 @@ final class ClientVerbs {
   /// @param verb one of [#WORDS]
   /// @param at the node to ask, or null for the leader
   int run(String verb, List<String> given, @Nullable NodeId at) throws ClusterException {
-    Options options = Options.of(given);
+    LineOptions options = LineOptions.of(given);
     List<String> words = options.words();
     return switch (verb) {
       case "get", "keys" -> read(verb, options, at);
@@ -114,7 +114,7 @@ final class ClientVerbs {
     };
   }
 
-  private int write(String verb, Options options, @Nullable NodeId at, int least, int most)
+  private int write(String verb, LineOptions options, @Nullable NodeId at, int least, int most)
       throws ClusterException {
     Answer outcome =
         world.submit(command(verb, options.words(), least, most), at, options.micros());
@@ -127,7 +127,7 @@ final class ClientVerbs {
         "'sessions N' sets how many sessions the nodes keep");
   }
 
-  private int read(String verb, Options options, @Nullable NodeId at) throws ClusterException {
+  private int read(String verb, LineOptions options, @Nullable NodeId at) throws ClusterException {
     boolean get = verb.equals("get");
     String command = command(verb, options.words(), get ? 1 : 0, 1);
     Answer outcome =
@@ -214,7 +214,7 @@ final class ClientVerbs {
     return 0;
   }
 
-  private int transfer(List<String> words, Options options) throws ClusterException {
+  private int transfer(List<String> words, LineOptions options) throws ClusterException {
     if (words.size() != 2 || !words.getFirst().equals("transfer")) {
       throw ClusterException.usage("usage: leader transfer NODE", "");
     }
@@ -230,7 +230,7 @@ final class ClientVerbs {
     return 0;
   }
 
-  private int member(List<String> words, Options options, @Nullable NodeId at)
+  private int member(List<String> words, LineOptions options, @Nullable NodeId at)
       throws ClusterException {
     if (words.equals(List.of("ls"))) {
       members(at == null ? selector.leader() : at);

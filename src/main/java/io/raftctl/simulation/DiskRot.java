@@ -116,15 +116,16 @@ record DiskRot(NodeId id, World world, SimulatedDisk disk, RandomGenerator rando
     WorldConfig config = world.config();
     // Only members are asked for a damaged entry, and those that hold it must keep it.
     boolean stay = config.membersStay() && !config.has(FaultConfig.LOST_DISKS);
-    boolean spares = config.disks().rot() == RotConfig.SPARED && stay;
-    boolean rots = spares || config.disks().rot() == RotConfig.ANY;
+    boolean isRepairable = config.disks().rot() == RotConfig.SPARED && stay;
+    boolean rots = isRepairable || config.disks().rot() == RotConfig.ANY;
     if (!rots || !disk.contents().contains(DataDirectory.IDENTITY)) {
       return;
     }
     Safety safety = world.safety();
     Predicate<EntryId> mayRot =
         entry ->
-            safety.disk(id).holdsWhole(entry) && (!spares || safety.isIntactElsewhere(id, entry));
+            safety.disk(id).holdsWhole(entry)
+                && (!isRepairable || safety.isIntactElsewhere(id, entry));
     for (int strikes = config.disks().misdirects() ? random.nextInt(3) : 0;
         strikes > 0;
         strikes--) {

@@ -1,6 +1,6 @@
 package io.raftctl.simulation;
 
-import io.raftctl.node.room.Memory;
+import io.raftctl.node.space.Memory;
 
 /// The memory of a node. Injected faults set its usage.
 final class SimulatedMemory implements Memory {

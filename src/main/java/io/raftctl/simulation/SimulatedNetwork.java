@@ -34,7 +34,7 @@ public final class SimulatedNetwork {
   }
 
   /// The link from one node to another.
-  private static final class Link {
+  private static final class LinkState {
     private final RandomGenerator random;
     private boolean cut;
 
@@ -44,7 +44,7 @@ public final class SimulatedNetwork {
 
     private long bulkArrives;
 
-    Link(RandomGenerator random) {
+    LinkState(RandomGenerator random) {
       this.random = random;
     }
 
@@ -70,7 +70,7 @@ public final class SimulatedNetwork {
   private final Consumer<Message> lose;
 
   /// By sender and receiver.
-  private final SortedMap<NodeId, SortedMap<NodeId, Link>> links = new TreeMap<>();
+  private final SortedMap<NodeId, SortedMap<NodeId, LinkState>> links = new TreeMap<>();
 
   private final SortedSet<NodeId> bulkLostTo = new TreeSet<>();
   private long lost;
@@ -88,10 +88,11 @@ public final class SimulatedNetwork {
     this.lose = lose;
   }
 
-  private Link link(NodeId from, NodeId to) {
+  private LinkState link(NodeId from, NodeId to) {
     return links
         .computeIfAbsent(from, _ -> new TreeMap<>())
-        .computeIfAbsent(to, _ -> new Link(RandomSources.of(seed, "link " + from + " > " + to)));
+        .computeIfAbsent(
+            to, _ -> new LinkState(RandomSources.of(seed, "link " + from + " > " + to)));
   }
 
   public void cut(NodeId from, NodeId to) {
@@ -143,7 +144,7 @@ public final class SimulatedNetwork {
 
   public void send(Packet packet) {
     Message message = packet.message();
-    Link link = link(message.from(), message.to());
+    LinkState link = link(message.from(), message.to());
     int copies = link.random.nextDouble() < config.duplicateRate() ? 2 : 1;
     for (int copy = 0; copy < copies; copy++) {
       if (link.random.nextDouble() < config.lossRate() || isLostBulk(message)) {
@@ -159,11 +160,11 @@ public final class SimulatedNetwork {
     lose.accept(message);
   }
 
-  private long delay(Link link) {
+  private long delay(LinkState link) {
     return config.distanceMicros() + 50 + link.random.nextLong(config.delayMicrosMax());
   }
 
-  private long delay(Link link, Message message) {
+  private long delay(LinkState link, Message message) {
     long micros = delay(link);
     long now = schedule.nowMicros();
     return config.reorders() ? micros : link.arrival(message.isBulk(), now + micros) - now;
@@ -175,7 +176,7 @@ public final class SimulatedNetwork {
 
   /// Sends the address of a node to another one. It can be lost like a message, but is not counted.
   public void introduce(NodeId from, NodeId to, Runnable arrival) {
-    Link link = link(from, to);
+    LinkState link = link(from, to);
     if (link.random.nextDouble() >= config.lossRate()) {
       schedule.after(
           delay(link),
@@ -189,7 +190,7 @@ public final class SimulatedNetwork {
 
   /// A message is lost if its link is cut when it arrives, and not if the link was cut only when it
   /// was sent.
-  private void arrive(Link link, Packet packet) {
+  private void arrive(LinkState link, Packet packet) {
     if (link.cut) {
       lost(packet.message());
     } else {

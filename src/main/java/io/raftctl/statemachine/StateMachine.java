@@ -33,7 +33,7 @@ public interface StateMachine {
   /// The reason why a command should not enter the log now, or null. For example, it may read so
   /// many keys that it would delay the heartbeats of every node. Any thread may call this. It
   /// changes nothing, and a command that is in the log runs anyway.
-  default @Nullable String objection(byte[] command) {
+  default @Nullable String reasonToRefuse(byte[] command) {
     return null;
   }
 

@@ -169,7 +169,7 @@ class ExplainCommandTest {
           --at 1s | USAGE | --at needs a recorded run; name its page with --from
           index | USAGE | explain index needs the index of an entry
           index zero | USAGE | 'zero' is not an index
-          nodes 1 | USAGE | unknown subject 'nodes'; use leader, node, index, request
+          nodes 1 | USAGE | unknown subject 'nodes'; use leader, node, index or request
           """)
   void wrongCallIsReported(String arguments, ExitCode code, String message) throws IOException {
     Files.writeString(folder.resolve("other.txt"), "<html></html>");

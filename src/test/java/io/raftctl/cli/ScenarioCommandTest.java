@@ -345,7 +345,7 @@ class ScenarioCommandTest {
         "run | 'scenario run' needs a script",
         "ls split-vote | 'scenario ls' takes no name",
         "run none | there is no file and no scenario 'none'",
-        "play x | scenario: unknown action 'play'; use run, ls, show",
+        "play x | scenario: unknown action 'play'; use run, ls or show",
         "run split-vote --processes --trace t | --trace needs a simulated cluster",
         "run split-vote --processes --page p | --page needs a simulated cluster",
         "run split-vote --trace t --page t | --trace and --page name the same file",

@@ -83,7 +83,7 @@ record Check(String name, List<String> tests, long seeds) {
   }
 
   /// The folder of a file's layer, such as `io/raftctl/node` for
-  /// `io/raftctl/node/room/MemoryGuard.java`.
+  /// `io/raftctl/node/space/MemoryGuard.java`.
   private static String layer(String file) {
     Path path = Path.of(file);
     return path.subpath(0, Math.min(3, path.getNameCount() - 1)).toString().replace('\\', '/');

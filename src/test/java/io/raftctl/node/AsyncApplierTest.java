@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.reply.ReplyWatch;
-import io.raftctl.node.room.Memory;
-import io.raftctl.node.room.MemoryGuard;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
+import io.raftctl.node.space.Memory;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;

@@ -3,8 +3,8 @@ package io.raftctl.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.node.room.Memory;
-import io.raftctl.node.room.MemoryGuard;
+import io.raftctl.node.space.Memory;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.statemachine.store.KeyValueStore;
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.raftctl.node;
 
 import io.raftctl.node.reply.ReplyWatch;
-import io.raftctl.node.room.MemoryGuard;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.raftctl.node.room.Memory;
-import io.raftctl.node.room.MemoryGuard;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.space.Memory;
+import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;

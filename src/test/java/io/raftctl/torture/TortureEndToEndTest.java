@@ -199,7 +199,8 @@ class TortureEndToEndTest {
     assertThat(both.err()).hasLineCount(1).contains("--history and --report name the same file");
     ProcessRun plain = refused("torture", "--tls", "-e", "127.0.0.1:1");
     plain.assertExit(2);
-    assertThat(plain.err()).contains("--tls applies to a temporary cluster only; remove it or -e");
+    assertThat(plain.err())
+        .contains("--tls applies to a temporary cluster only; remove either this option or -e");
     refused("torture", "--rounds", "0").assertExit(2);
     refused("torture", "-n", "10").assertExit(2);
   }

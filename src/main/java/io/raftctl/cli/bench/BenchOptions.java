@@ -36,7 +36,9 @@ final class BenchOptions {
           .type(String.class)
           .paramLabel("PROFILE")
           .completionCandidates(PROFILES)
-          .description("Java settings of the temporary nodes: fast, or small as in local-cluster.")
+          .description(
+              "Java settings of the temporary nodes: fast, or small as in local-cluster (default:"
+                  + " small for start and idle, else fast).")
           .build();
   private final OptionSpec clients =
       number("--clients", "N", "Number of concurrent requests (default: 256).");
@@ -93,7 +95,8 @@ final class BenchOptions {
       for (OptionSpec option : List.of(nodes, data, jvm)) {
         if (option.getValue() != null) {
           throw ClusterException.usage(
-              option.longestName() + " applies to a temporary cluster only", "remove it or -e");
+              option.longestName() + " applies to a temporary cluster only",
+              "remove either this option or -e");
         }
       }
     }

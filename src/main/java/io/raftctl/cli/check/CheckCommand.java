@@ -54,8 +54,8 @@ public final class CheckCommand implements Subcommand {
       Options.option(
           "--html",
           "FILE",
-          "The page to write if the history is not linearizable (default: HISTORY.html in this"
-              + " directory).");
+          "The page to write if the history is not linearizable (default: HISTORY.html in the"
+              + " current directory).");
 
   @Override
   public CommandSpec spec() {

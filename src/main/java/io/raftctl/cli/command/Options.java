@@ -250,11 +250,7 @@ public final class Options {
   /// @param label the name of the parameter, such as ACTION
   /// @param standard the effect without the parameter; empty if it is required
   public static PositionalParamSpec choice(String label, List<String> words, String standard) {
-    String last = words.getLast();
-    String all =
-        words.size() == 1
-            ? last
-            : String.join(", ", words.subList(0, words.size() - 1)) + " or " + last;
+    String all = alternatives(words);
     return PositionalParamSpec.builder()
         .index("0")
         .arity(standard.isEmpty() ? "1" : "0..1")
@@ -267,11 +263,18 @@ public final class Options {
         .build();
   }
 
+  /// The words as in `run, ls or show`.
+  private static String alternatives(List<String> words) {
+    return words.size() == 1
+        ? words.getLast()
+        : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
+  }
+
   private static String chosen(String label, List<String> words, String text) {
     if (!words.contains(text)) {
       throw new IllegalArgumentException(
           "unknown %s '%s'; use %s"
-              .formatted(label.toLowerCase(Locale.ROOT), text, String.join(", ", words)));
+              .formatted(label.toLowerCase(Locale.ROOT), text, alternatives(words)));
     }
     return text;
   }

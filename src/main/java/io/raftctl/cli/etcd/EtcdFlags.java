@@ -160,7 +160,7 @@ final class EtcdFlags {
     use("initial-cluster-state", "STATE", "new, or existing to join (default: new).");
     use("initial-cluster-token", "NAME", "Name of a new cluster (default: etcd-cluster).");
     use("heartbeat-interval", "MILLIS", "Time between heartbeats (default: 100).");
-    use("election-timeout", "MILLIS", "Time without a leader (default: 1000).");
+    use("election-timeout", "MILLIS", "Wait before an election (default: 1000).");
     FURTHER.forEach(this::hide);
     WITHOUT_EFFECT.forEach(this::hide);
     REFUSED.keySet().forEach(this::hide);

@@ -14,7 +14,7 @@ record EtcdUrl(boolean isTls, Address address) {
   static EtcdUrl parse(String text) {
     if (text.startsWith("unix")) {
       throw new IllegalArgumentException(
-          "'" + text + "' is a socket file, and raftctl has none; use http:// or https://");
+          "'" + text + "' is a Unix socket, which is not supported; use http:// or https://");
     }
     Matcher shape = SHAPE.matcher(text);
     if (!shape.matches()) {
@@ -33,8 +33,7 @@ record EtcdUrl(boolean isTls, Address address) {
   static EtcdUrl parseOne(String text) {
     List<EtcdUrl> urls = parseAll(text);
     if (urls.size() > 1) {
-      throw new IllegalArgumentException(
-          "a member has one URL here, and '" + text + "' has more; leave one");
+      throw new IllegalArgumentException("'" + text + "' has several URLs; give only one");
     }
     return urls.getFirst();
   }

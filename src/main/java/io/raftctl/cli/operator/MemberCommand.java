@@ -48,7 +48,7 @@ public final class MemberCommand implements Subcommand {
             "  remove ID...                  remove members for good; their ids are not used again",
             "  replace OLD ID=HOST:PORT      add a learner, then let it vote in the place of OLD",
             "",
-            "All nodes of one command change at once. A change is retried until --timeout is over.",
+            "Several nodes are changed in one step. A change is retried until --timeout is over.",
             "Exit codes: 3 not done, try again; 4 unknown, repeating it is safe; 5 refused.",
             "",
             "Examples:",

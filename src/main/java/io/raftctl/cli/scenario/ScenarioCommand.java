@@ -57,8 +57,7 @@ public final class ScenarioCommand implements Subcommand {
             "scenario",
             "Run a script on a simulated cluster.",
             "",
-            "A script has the commands of the prompt of 'local-cluster'. A line such as 'expect"
-                + " OK',",
+            "Scripts have most commands of the prompt of 'local-cluster'. A line like 'expect OK',",
             "'expect not leader 3' or 'expect exit 4' checks the line before it. A failed check",
             "ends the script with exit code 1, any other failed line with its own exit code.",
             "The same script always gives the same run. docs/scenarios.md describes the language.",

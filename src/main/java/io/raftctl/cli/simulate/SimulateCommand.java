@@ -116,7 +116,7 @@ public final class SimulateCommand implements Subcommand {
     CommandSpec spec =
         Options.command(
             "simulate",
-            "Test real nodes on simulated disks, networks and clocks.",
+            "Test the code of a node on simulated disks, networks and clocks.",
             "",
             "Each seed determines a cluster and its faults. If a seed reveals an error, such as a",
             "lost write, the run stops with exit code 1, and prints the command that repeats it.",

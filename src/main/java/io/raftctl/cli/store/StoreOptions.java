@@ -34,7 +34,7 @@ final class StoreOptions {
     } catch (NumberFormatException e) {
       // Falls through to the common error message.
     }
-    throw new IllegalArgumentException("'" + text + "' is not a number from 0 on");
+    throw new IllegalArgumentException("'" + text + "' is not a whole number of 0 or more");
   }
 
   /// An optional time to live. Leases round it up to whole seconds.

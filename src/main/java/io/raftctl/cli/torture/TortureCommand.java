@@ -214,7 +214,7 @@ public final class TortureCommand implements Subcommand {
       if (isGiven(option) && (remote || cluster.getValue() != null)) {
         throw ClusterException.usage(
             option.longestName() + " applies to a temporary cluster only",
-            "remove it or " + (remote ? "-e" : "--cluster"));
+            "remove either this option or " + (remote ? "-e" : "--cluster"));
       }
     }
     if (operators.getValue() != null && !remote) {

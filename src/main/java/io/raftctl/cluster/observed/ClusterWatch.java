@@ -26,7 +26,7 @@ public final class ClusterWatch {
   private volatile @Nullable Members members;
 
   /// @param address the address at which the node was asked
-  private record Answer(String address, NodeReport report) {}
+  private record AddressedReport(String address, NodeReport report) {}
 
   /// @param probe asks the nodes that [#look] gets; [NodeProbe#FAR] asks all other members
   public ClusterWatch(NodeProbe probe) {
@@ -41,20 +41,25 @@ public final class ClusterWatch {
     Map<String, NodeProbe> probes = new LinkedHashMap<>(); // By address.
     running.values().forEach(address -> probes.put(address, probe));
     elsewhere(all).forEach(address -> probes.putIfAbsent(address, NodeProbe.FAR));
-    List<Callable<Optional<Answer>>> questions = new ArrayList<>();
+    List<Callable<Optional<AddressedReport>>> questions = new ArrayList<>();
     probes.forEach(
         (address, asks) ->
-            questions.add(() -> asks.status(address).map(report -> new Answer(address, report))));
-    List<Answer> answers = Parallel.run(questions).stream().flatMap(Optional::stream).toList();
+            questions.add(
+                () -> asks.status(address).map(report -> new AddressedReport(address, report))));
+    List<AddressedReport> answers =
+        Parallel.run(questions).stream().flatMap(Optional::stream).toList();
     answers.stream()
-        .max(Comparator.comparing(Answer::report, NodeReport.NEWEST_LOG_LAST))
-        .map(Answer::address)
+        .max(Comparator.comparing(AddressedReport::report, NodeReport.NEWEST_LOG_LAST))
+        .map(AddressedReport::address)
         .flatMap(address -> probes.getOrDefault(address, probe).members(address))
         .filter(latest -> latest.members().stream().anyMatch(Members.Member::votes))
         .ifPresent(latest -> members = latest);
     List<String> removed = removed();
     List<NodeReport> reports =
-        answers.stream().map(Answer::report).filter(it -> !removed.contains(it.id())).toList();
+        answers.stream()
+            .map(AddressedReport::report)
+            .filter(it -> !removed.contains(it.id()))
+            .toList();
     return new Observation(voters(all), reports);
   }
 

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// value. Such an answer has more than the value, such as a version or other registers. The history
 /// would never count as linearizable.
 final class AnswerForms {
-  record Answer(int line, Object value) {}
+  record AnswerInLine(int line, Object value) {}
 
   /// The first answer of each key that is a list, a map or a set.
-  private final Map<String, Answer> compound = new LinkedHashMap<>();
+  private final Map<String, AnswerInLine> compound = new LinkedHashMap<>();
 
   private final Set<String> plainWritten = new HashSet<>();
   private final Set<String> compoundWritten = new HashSet<>();
@@ -26,7 +26,7 @@ final class AnswerForms {
     switch (function) {
       case GET, DEQUEUE -> {
         if (isCompound) {
-          compound.putIfAbsent(key, new Answer(line, value));
+          compound.putIfAbsent(key, new AnswerInLine(line, value));
         }
       }
       case PUT, CAS, INCR, ENQUEUE -> (isCompound ? compoundWritten : plainWritten).add(key);
@@ -35,7 +35,7 @@ final class AnswerForms {
   }
 
   /// The first answer that has another form than every write to its key; null if there is none.
-  @Nullable Answer unlikeWrites() {
+  @Nullable AnswerInLine unlikeWrites() {
     return compound.entrySet().stream()
         .filter(it -> plainWritten.contains(it.getKey()) && !compoundWritten.contains(it.getKey()))
         .map(Map.Entry::getValue)

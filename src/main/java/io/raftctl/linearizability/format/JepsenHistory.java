@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// log.
 final class JepsenHistory {
   /// An action of the nemesis.
-  private record Action(String what, int line, int number) {}
+  private record NemesisLine(String what, int line, int number) {}
 
   private final List<JepsenEvent> events = new ArrayList<>();
-  private final List<Action> actions = new ArrayList<>();
+  private final List<NemesisLine> actions = new ArrayList<>();
   private int number;
   private int lastLine;
 
@@ -37,7 +37,7 @@ final class JepsenHistory {
     separateLines &= line > lastLine;
     lastLine = line;
     if (process == null || !JepsenEvent.isClient(process, line)) {
-      actions.add(new Action(function == null ? "" : function.text(), line, number));
+      actions.add(new NemesisLine(function == null ? "" : function.text(), line, number));
       return;
     }
     JepsenEvent event =

@@ -71,7 +71,7 @@ final class JepsenValues {
 
   /// The error for an answer that is a list, a map or a set, in a history that writes plain values
   /// only.
-  static HistoryException compound(AnswerForms.Answer answer) {
+  static HistoryException compound(AnswerForms.AnswerInLine answer) {
     return answer.value() instanceof EdnForm form && form.items().size() == 2
         ? versioned(answer.line(), form)
         : new HistoryException(

@@ -93,7 +93,7 @@ final class JsonLines {
           keyless,
           "key is missing, but line " + keyed + " has one; give all operations a key, or none");
     }
-    AnswerForms.Answer answer = forms.unlikeWrites();
+    AnswerForms.AnswerInLine answer = forms.unlikeWrites();
     if (answer != null) {
       throw new HistoryException(
           answer.line(),

@@ -28,22 +28,22 @@ final class NemesisFaults {
   /// Actions that heal and never inject a fault. `:start` may do either.
   private static final Set<String> REPAIRS = Set.of("resume", "reset", "reset-clock");
 
-  private record Action(String what, long at) {}
+  private record TimedAction(String what, long at) {}
 
-  private final List<Action> actions = new ArrayList<>();
+  private final List<TimedAction> actions = new ArrayList<>();
   private final Set<String> names = new TreeSet<>();
   private final Map<String, Long> open = new LinkedHashMap<>();
   private final List<FaultPeriod> faults = new ArrayList<>();
 
   void add(String what, long at) {
-    actions.add(new Action(what, at));
+    actions.add(new TimedAction(what, at));
     names.add(what);
   }
 
   /// Returns the faults by their begin. Call it once, after all actions have been added.
   List<FaultPeriod> faults() {
     String begun = "";
-    for (Action action : actions) {
+    for (TimedAction action : actions) {
       if (!action.what.equals(begun)) {
         begun = action.what;
         apply(action);
@@ -59,7 +59,7 @@ final class NemesisFaults {
     return faults;
   }
 
-  private void apply(Action action) {
+  private void apply(TimedAction action) {
     List<String> healed = healedBy(action.what);
     boolean heals = open.keySet().stream().anyMatch(healed::contains);
     if (heals || healsAll(action.what)) {

@@ -155,7 +155,7 @@ final class Pairing {
       }
       add(it, it.value, Value.ABSENT, Operation.OPEN, Result.UNKNOWN);
     }
-    AnswerForms.Answer answer = forms.unlikeWrites();
+    AnswerForms.AnswerInLine answer = forms.unlikeWrites();
     if (answer != null) {
       throw JepsenValues.compound(answer);
     }

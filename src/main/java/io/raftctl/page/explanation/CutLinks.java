@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /// The links that are cut, in the words of `partition` and `cut`: `1 2 | 3 4 5`, or `1 > 2` for one
 /// direction.
 final class CutLinks {
-  private record Link(NodeId from, NodeId to) {}
+  private record CutLink(NodeId from, NodeId to) {}
 
   private CutLinks() {}
 
@@ -29,12 +29,12 @@ final class CutLinks {
 
   /// The text for all links; empty if none is cut.
   static String of(NavigableMap<NodeId, NodeState> all) {
-    List<Link> links = new ArrayList<>();
+    List<CutLink> links = new ArrayList<>();
     all.forEach(
         (from, node) ->
             node.cut().stream()
                 .filter(all::containsKey)
-                .forEach(to -> links.add(new Link(from, to))));
+                .forEach(to -> links.add(new CutLink(from, to))));
     List<Set<NodeId>> sides = sides(all);
     boolean partition =
         links.stream()

@@ -54,7 +54,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     synchronized (this) {
       pending++;
     }
-    Reply reply = new Reply();
+    ReplySender reply = new ReplySender();
     try {
       CallAccess.checkAgain();
     } catch (StatusRuntimeException refusal) {
@@ -85,7 +85,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   }
 
   /// Puts the reply to one request on the stream.
-  private final class Reply implements StreamObserver<LeaseKeepAliveResponse> {
+  private final class ReplySender implements StreamObserver<LeaseKeepAliveResponse> {
     @Override
     public void onNext(LeaseKeepAliveResponse reply) {
       synchronized (KeepAliveStream.this) {

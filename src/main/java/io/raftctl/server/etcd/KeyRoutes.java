@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 final class KeyRoutes implements Routes {
   private static final String PATH = "/kv/";
 
-  /// The keys in one part of a long list, so that a list of any length needs little memory.
+  /// The number of keys in one part of a long list. A list of any length thus needs little memory.
   private static final int PAGE_KEYS = 1000;
 
   private final LocalClient local;
@@ -92,7 +92,7 @@ final class KeyRoutes implements Routes {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return JsonText.problem(
-          new RequestException(ErrorCode.UNAVAILABLE, "the node stops", "ask another node"));
+          new RequestException(ErrorCode.UNAVAILABLE, "the node is stopping", "ask another node"));
     }
   }
 
@@ -261,7 +261,7 @@ final class KeyRoutes implements Routes {
   }
 
   /// The condition of a write, or an empty text if it has none. An empty header is refused: a
-  /// client that has lost the ETag would otherwise overwrite the value of another one.
+  /// client that has lost the ETag would otherwise overwrite another client's value.
   private static String condition(RouteRequest request, String name) throws RequestException {
     String given = header(request, name);
     if (given.isEmpty() && request.headers().containsKey(name)) {

@@ -118,7 +118,7 @@ public record MemberRequest(
     }
     for (NodeId node : remove) {
       if (!before.contains(node) && !before.removed().contains(node)) {
-        throw unknown(node, before, "'raftctl member ls' lists the members");
+        throw unknown(node, before, "name one of them");
       }
       if (add.containsKey(node) || promote.contains(node)) {
         throw RequestException.invalid(

@@ -102,7 +102,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           faults.rate(pick(0, 0, 5, 50) / 100.0),
           0,
           pick(500, 2_000, 20_000, 150_000),
-          oneOf(3));
+          oneIn(3));
     }
 
     private DiskConfig disks(RotConfig rot, boolean fills) {
@@ -111,9 +111,9 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           Math.max(syncMicrosMin, pick(200, 2_000, 20_000, 200_000)),
           fills,
           rot,
-          faults.mayHave(NamedFault.BIT_ROT, !oneOf(3)),
-          faults.has(NamedFault.BIT_ROT, oneOf(2)),
-          faults.has(NamedFault.BIT_ROT, !oneOf(3)));
+          faults.mayHave(NamedFault.BIT_ROT, !oneIn(3)),
+          faults.has(NamedFault.BIT_ROT, oneIn(2)),
+          faults.has(NamedFault.BIT_ROT, !oneIn(3)));
     }
 
     /// If the user has chosen faults, entries are damaged in each world with bit rot, unless the
@@ -138,17 +138,17 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     private NodeConfig core() {
       return new NodeConfig(
           pick(4, 10, 30),
-          new RaftConfig.Features(!oneOf(4), !oneOf(4)),
+          new RaftConfig.Features(!oneIn(4), !oneIn(4)),
           pick(2 << 10, 2 << 10, 4 << 10, 16 << 10, 256 << 10),
           Math.min(
               isNamed(NamedFault.FULL_DISK) ? 10_000 : 1 << 30, pick(500, 2_000, 10_000, 1 << 30)),
-          oneOf(2)
+          oneIn(2)
               ? RaftConfig.Limits.DEFAULT
               : new RaftConfig.Limits(pick(60, 500, 4_000), pick(100, 2_000), 10_000, 1_000),
-          oneOf(2)
+          oneIn(2)
               ? SessionLimits.DEFAULT
               : new SessionLimits(pick(2, 4, 10), pick(600, 4_000), 10_000),
-          faults.hasNameless(oneOf(3)));
+          faults.hasNameless(oneIn(3)));
     }
 
     private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {
@@ -156,20 +156,20 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       put(
           all,
           FaultConfig.CRASHES,
-          faults.hasAny(oneOf(2), NamedFault.CRASH_STORM, NamedFault.BIT_ROT));
-      put(all, FaultConfig.STORMS, faults.has(NamedFault.CRASH_STORM, oneOf(4)));
-      put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneOf(2)));
-      put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneOf(4)));
-      put(all, FaultConfig.PAUSES, faults.hasNameless(oneOf(4)));
-      put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK_JUMP, oneOf(4)));
-      put(all, FaultConfig.TRANSFERS, faults.hasNameless(oneOf(3)));
-      put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP_CHURN, oneOf(3)));
-      put(all, FaultConfig.JOINS, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneOf(3)));
-      put(all, FaultConfig.MOVES, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneOf(3)));
-      put(all, FaultConfig.FULL_DISKS, faults.has(NamedFault.FULL_DISK, oneOf(2)));
-      put(all, FaultConfig.FAILING_DISKS, faults.hasNameless(oneOf(4)));
-      put(all, FaultConfig.HANGING_DISKS, faults.has(NamedFault.SLOW_DISK, oneOf(4)));
-      boolean wipes = faults.has(NamedFault.LOST_DISK, !oneOf(4));
+          faults.hasAny(oneIn(2), NamedFault.CRASH_STORM, NamedFault.BIT_ROT));
+      put(all, FaultConfig.STORMS, faults.has(NamedFault.CRASH_STORM, oneIn(4)));
+      put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneIn(2)));
+      put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)));
+      put(all, FaultConfig.PAUSES, faults.hasNameless(oneIn(4)));
+      put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK_JUMP, oneIn(4)));
+      put(all, FaultConfig.TRANSFERS, faults.hasNameless(oneIn(3)));
+      put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.JOINS, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.MOVES, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.FULL_DISKS, faults.has(NamedFault.FULL_DISK, oneIn(2)));
+      put(all, FaultConfig.FAILING_DISKS, faults.hasNameless(oneIn(4)));
+      put(all, FaultConfig.HANGING_DISKS, faults.has(NamedFault.SLOW_DISK, oneIn(4)));
+      boolean wipes = faults.has(NamedFault.LOST_DISK, !oneIn(4));
       // If damaged entries must be repaired, no node loses its disk with the intact copies.
       put(all, FaultConfig.LOST_DISKS, wipes && rot != RotConfig.SPARED);
       return all;
@@ -185,7 +185,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       return faults.isNamed(fault);
     }
 
-    private boolean oneOf(int choices) {
+    private boolean oneIn(int choices) {
       return random.nextInt(choices) == 0;
     }
 

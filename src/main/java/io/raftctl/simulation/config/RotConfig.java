@@ -4,7 +4,7 @@ package io.raftctl.simulation.config;
 public enum RotConfig {
   NONE,
 
-  /// Entries that are intact on another node: the cluster must repair them.
+  /// Entries whose copy on another node is spared: the cluster must repair them.
   SPARED,
 
   /// Any entries: if no node has an intact copy, the cluster may stop answering, but must not give

@@ -1,6 +1,7 @@
 package io.raftctl.simulation.fault;
 
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -9,9 +10,6 @@ import java.util.stream.Collectors;
 ///
 /// @param bothWays whether the other direction is cut too
 public record LinkCut(List<NodeId> from, List<NodeId> to, boolean bothWays) {
-  /// One direction between two nodes.
-  public record Link(NodeId from, NodeId to) {}
-
   public LinkCut {
     from = List.copyOf(from);
     to = List.copyOf(to);

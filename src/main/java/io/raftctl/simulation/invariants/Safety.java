@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// node.
 public final class Safety {
   /// An entry in some log, and the one before it.
-  private record Link(EntryId before, Entry entry) {}
+  private record EntryInLog(EntryId before, Entry entry) {}
 
   /// The result of an applied entry.
   ///
@@ -42,7 +42,7 @@ public final class Safety {
   }
 
   private final SortedMap<NodeId, DurableModel> disks = new TreeMap<>();
-  private final SortedMap<EntryId, Link> written = new TreeMap<>();
+  private final SortedMap<EntryId, EntryInLog> written = new TreeMap<>();
 
   /// The entries that were in no message and in no other log, with the node that wrote them.
   private final SortedMap<EntryId, NodeId> unseen = new TreeMap<>();
@@ -155,7 +155,7 @@ public final class Safety {
 
   /// @return whether the entry is new
   private boolean link(Entry entry, EntryId before) {
-    Link known = written.putIfAbsent(entry.id(), new Link(before, entry));
+    EntryInLog known = written.putIfAbsent(entry.id(), new EntryInLog(before, entry));
     if (known != null && !(known.before.equals(before) && known.entry.equals(entry))) {
       throw new Violation(
           "log matching: %s follows %s in one log and differs or follows %s in another"
@@ -183,7 +183,7 @@ public final class Safety {
   ///
   /// @return the original entry
   public Entry damagedEntryRecovered(NodeId node, DamagedEntry entry, EntryId before) {
-    Link known = written.get(entry.id());
+    EntryInLog known = written.get(entry.id());
     if (known == null || !known.before.equals(before) || !entry.matches(known.entry)) {
       throw new Violation(
           "storage: node %s recovered damaged entry %s after %s, but no such entry was written"
@@ -426,7 +426,7 @@ public final class Safety {
         raft.id(),
         id,
         raft.members());
-    Link link = written.get(id);
+    EntryInLog link = written.get(id);
     if (link == null) {
       throw new Violation("commit: node " + raft.id() + " committed " + id + ", never written");
     }

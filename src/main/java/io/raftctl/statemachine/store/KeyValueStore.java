@@ -199,13 +199,11 @@ public final class KeyValueStore implements StateMachine {
   }
 
   @Override
-  public @Nullable String objection(byte[] command) {
+  public @Nullable String reasonToRefuse(byte[] command) {
     if (!StoreCommand.mayBeKeys(command) || !(StoreCommand.parse(command) instanceof Keys keys)) {
       return null;
     }
-    return isTooLong(keys)
-        ? "there are too many keys for a command in the log; read the list instead"
-        : null;
+    return isTooLong(keys) ? "the list of keys is too long for a command in the log" : null;
   }
 
   private boolean isTooLong(Keys keys) {

@@ -109,7 +109,7 @@ class EtcdFlagsTest {
       value = {
         "--nonsense=1                 | unknown option '--nonsense=1'",
         "grpc-proxy                   | unexpected argument 'grpc-proxy'",
-        "--listen-peer-urls=unix://a  | is a socket file, and raftctl has none; use http://",
+        "--listen-peer-urls=unix://a  | is a Unix socket, which is not supported; use http://",
         "--listen-peer-urls=10.0.0.1:1| is not a URL, such as http://10.0.0.1:2380",
         "--listen-client-urls=http://127.0.0.1:1| needs --advertise-client-urls",
         "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://a:1"

@@ -256,8 +256,9 @@ class KeyCommandsTest {
         "put k v --ttl 5s --lease 1     | put: a lease is given twice",
         "put k v --ttl 1s               | put: --ttl: '1s' is not a duration from 2s to 8760h",
         "put k v --lease x              | put: --lease: 'x' is not the id of a lease",
-        "put k v --if-revision -1       | put: --if-revision: '-1' is not a number from 0 on",
-        "get k --limit many             | get: --limit: 'many' is not a number from 0 on",
+        "put k v --if-revision -1       | put: --if-revision: '-1' is not a whole number of 0 or"
+            + " more",
+        "get k --limit many             | get: --limit: 'many' is not a whole number of 0 or more",
       })
   void wrongOptionsAreReported(String line, String message) {
     Run run = new Shell(Map.of()).run(line.split(" +"));

@@ -186,7 +186,7 @@ class RevisionCommandsTest {
     "lease revoke, 'lease revoke' needs one id of a lease",
     "lease revoke x, 'x' is not the id of a lease",
     "lease ls --once, 'lease ls' does not take --once; use it with 'lease keepalive'",
-    "compact now, 'now' is not a number from 0 on",
+    "compact now, 'now' is not a whole number of 0 or more",
   })
   void wrongArgumentsAreReported(String line, String message) {
     Run run = new Shell(Map.of()).run(line.split(" "));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.NodeId;
 import io.raftctl.simulation.fault.Cut.Shape;
-import io.raftctl.simulation.fault.LinkCut.Link;
+import io.raftctl.transport.Link;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -33,7 +33,7 @@ class CutTest {
   }
 
   private static boolean receives(Cut cut, NodeId node, NodeId from) {
-    return !links(cut).contains(new Link(from, node));
+    return from.equals(node) || !links(cut).contains(new Link(from, node));
   }
 
   private static List<NodeId> sendersTo(Cut cut, NodeId node, int count) {

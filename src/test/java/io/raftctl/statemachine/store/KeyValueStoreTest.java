@@ -296,14 +296,14 @@ class KeyValueStoreTest {
   void listOfManyKeysIsRefusedAsACommand() {
     byte[] command = " keys k".getBytes(UTF_8);
     apply("put k v");
-    assertThat(store.objection(command)).isNull();
+    assertThat(store.reasonToRefuse(command)).isNull();
     String end = "x".repeat(200);
     for (int key = 0; key < 20_000; key++) {
       apply("put k" + key + end + " v");
     }
-    assertThat(store.objection(command)).contains("too many keys");
-    assertThat(store.objection("keys other".getBytes(UTF_8))).isNull();
-    assertThat(store.objection("get keys".getBytes(UTF_8))).isNull();
+    assertThat(store.reasonToRefuse(command)).contains("too long");
+    assertThat(store.reasonToRefuse("keys other".getBytes(UTF_8))).isNull();
+    assertThat(store.reasonToRefuse("get keys".getBytes(UTF_8))).isNull();
     assertThat(apply("keys k").text().lines()).hasSize(20_001); // Every command in the log runs.
   }
 

@@ -1,4 +1,4 @@
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 /// The memory in which a node keeps its state.
 public interface Memory {

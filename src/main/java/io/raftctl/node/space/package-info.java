@@ -1,10 +1,10 @@
-/// Free space on the disk ([io.raftctl.node.room.DiskSpaceGuard]) and in memory
-/// ([io.raftctl.node.room.MemoryGuard]), checked before each turn.
+/// Free space on the disk ([io.raftctl.node.space.DiskSpaceGuard]) and in memory
+/// ([io.raftctl.node.space.MemoryGuard]), checked before each turn.
 ///
 /// `raft.DiskSpace` describes how a node with a full disk behaves. The two guards start no thread
 /// and read no clock: they count time in the loop's ticks, so that the simulator runs the same
 /// code. `HeapMemory` starts a thread and reads a clock, so the simulator replaces it.
 @NullMarked
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.DiskSpace;

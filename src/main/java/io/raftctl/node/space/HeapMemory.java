@@ -1,4 +1,4 @@
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;

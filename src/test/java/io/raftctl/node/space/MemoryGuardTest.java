@@ -1,4 +1,4 @@
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.raftctl.node.room;
+package io.raftctl.node.space;
 
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Entry;
