@@ -16,7 +16,8 @@ final class JepsenLog {
   private static final Pattern LINE =
       Pattern.compile(
           "(?:.*?(?:[:\\]]|\\s(?<old>-))\\s+|\\s*)"
-              + "(?<process>-?\\d+|:nemesis\\S*)\\s+(?<type>:\\S+)\\s+(?<function>:\\S+)"
+              + "(?<process>-?\\d+|:nemesis\\S*)\\s+(?<type>:\\S+|invoke|ok|fail|info)\\s+"
+              + "(?<function>:\\S+|read|write|cas)"
               + "(?:\\s+(?<value>.*))?");
 
   private static final Pattern TWO_VALUES = Pattern.compile("\\[\\S+\\s+\\S+]\\s*");

@@ -124,6 +124,8 @@ class JepsenLogTest {
         "0 :invoke :write                 | line 2: :value is missing",
         "0 :invoke :write [1              | line 2: not EDN: a bracket is not closed",
         "0 :start :write 3                | line 2: unknown :type :start",
+        "0 ok :write 3                    | line 2: process 0 completes an operation",
+        "0 :ok write 3                    | line 2: process 0 completes an operation",
         "0 :ok :write 3                   | line 2: process 0 completes an operation",
       })
   void unsupportedEventIsRefused(String event, String complaint) {
