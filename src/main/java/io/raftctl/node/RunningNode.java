@@ -29,6 +29,7 @@ import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.storage.LogStore;
+import io.raftctl.storage.StorageException;
 import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -350,6 +351,11 @@ public final class RunningNode implements Node {
     } catch (DamagedEntryException e) {
       inbox.put(new Input.Unreadable(e.entry(), false)); // The core gets it back from a peer.
       throw e;
+    } catch (StorageException e) {
+      if (halted.get() == null) {
+        throw e;
+      }
+      return List.of(); // The node has stopped, and has closed its log.
     }
   }
 

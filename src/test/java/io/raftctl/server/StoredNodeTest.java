@@ -105,6 +105,15 @@ class StoredNodeTest {
     Await.until("the learner is reported as committed", () -> isReported("leader", true, true));
   }
 
+  /// A client of `log --follow` may be reading while the node stops.
+  @Test
+  void stoppedNodeHasNoEntriesToRead() {
+    Node node = started.join();
+    Await.until("an entry is committed", () -> !node.committed(1).isEmpty());
+    stop();
+    assertThat(node.committed(1)).isEmpty();
+  }
+
   private Answer addLearner() {
     Configuration alone = started.join().status().members();
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
