@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.node.NodeStatus;
+import io.raftctl.request.ErrorCode;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.LivePage;
 import io.raftctl.server.http.RouteRequest;
@@ -82,11 +83,13 @@ final class OperatorRoutes implements Routes {
       return switch (request.path()) {
         case "/block" -> {
           served.requireNoForeignPage(request.provenance()::foreign);
+          requireNoTarget(request);
           served.faults().block();
           yield line(204, "");
         }
         case "/unblock" -> {
           served.requireNoForeignPage(request.provenance()::foreign);
+          requireNoTarget(request);
           served.faults().unblock();
           yield line(204, "");
         }
@@ -110,6 +113,19 @@ final class OperatorRoutes implements Routes {
       return line(problem.httpStatus(), problem.message() + "; " + problem.hint());
     } catch (IOException e) {
       return line(500, "the metrics cannot be written: " + e.getMessage());
+    }
+  }
+
+  /// Refuses the names that `/v1/block` takes, because the client may mean another node. Other
+  /// parameters are ignored, as in release 0.1.0.
+  private static void requireNoTarget(RouteRequest request) throws RequestException {
+    for (String name : List.of("node", "from", "to")) {
+      if (request.query().containsKey(name)) {
+        throw new RequestException(
+            ErrorCode.INVALID,
+            "%s has no parameter '%s', and acts on this node only".formatted(request.path(), name),
+            "use POST /v1" + request.path());
+      }
     }
   }
 

@@ -51,6 +51,17 @@ class OperatorPortTest {
                 + " /v1/block, /v1/unblock\n");
   }
 
+  /// The client may mean another node.
+  @Test
+  void blockAndUnblockRefuseATarget() throws Exception {
+    server = TestServer.single();
+    assertThat(server.operator("/block?node=2").body()).contains("has no parameter 'node'");
+    assertThat(server.operator("/status").body()).contains("\"blocked\":false");
+    assertThat(server.operator("/block").statusCode()).isEqualTo(204);
+    assertThat(server.operator("/unblock?node=2").statusCode()).isEqualTo(400);
+    assertThat(server.operator("/status").body()).contains("\"blocked\":true");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"/block", "/unblock"})
   void faultsAreDeniedByDefault(String path) throws Exception {
