@@ -11,9 +11,8 @@ import java.util.List;
 
 /// Reads any number of keys: all at once if they fit into one reply, or else in parts.
 ///
-/// A node holds several copies of a reply in memory, and refuses a reply that is too large for
-/// that. Smaller parts are then read, all at the revision of the first part. Many writes may
-/// compact this revision before the last part is read.
+/// A node refuses a reply that is too large for its memory. Smaller parts are then read, all at the
+/// revision of the first part. Many writes may compact this revision before the last part is read.
 final class LongRead {
   /// The most keys in the first part. No more fit into one reply, in which each key takes at least
   /// 70 characters of 16 Mi. A node would otherwise read all keys before it refuses the request.

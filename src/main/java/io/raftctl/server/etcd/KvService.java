@@ -36,10 +36,10 @@ import java.util.stream.Stream;
 /// Writes go through the log of the leader. Reads use the keys of the leader after it has confirmed
 /// its leadership, or on request those of the node that was asked.
 final class KvService extends KVGrpc.KVImplBase {
-  /// The default limit for the keys in a reply, by [Result#bytes]. A node holds more than one copy
-  /// of them, and may have several replies to send.
+  /// The default limit for the keys in a reply, by [Result#bytes]. A node may have several replies
+  /// to send. The limit is never below the size of the largest value.
   static final long REPLY_BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 16 << 20, 1 << 30);
+      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 5 << 20, 1 << 30);
 
   private final ReplicatedStore store;
   private final LeaderCalls leader;

@@ -125,6 +125,6 @@ final class StoreReplies {
   }
 
   private static ByteString bytes(Bytes bytes) {
-    return UnsafeByteOperations.unsafeWrap(bytes.toArray());
+    return UnsafeByteOperations.unsafeWrap(bytes.shared());
   }
 }

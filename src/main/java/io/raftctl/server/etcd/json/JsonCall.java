@@ -11,7 +11,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.served.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.Writer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,17 +24,18 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
   /// The service pauses a stream while this many replies wait for the client.
   private static final int WAITING_MAX = 8;
 
-  /// The longest reply, unless it is one of a stream. Several copies of it are in memory while it
-  /// is sent.
-  private static final int REPLY_CHARS_MAX = 16 << 20;
+  /// A line of a stream. Its text is made while it is sent, because it may be very long.
+  private interface Line {
+    void writeTo(Writer body) throws IOException;
+  }
 
-  private static final String END = "";
+  private static final Line END = _ -> {};
 
   private final ServerMethodDefinition<Q, A> method;
   private final Consumer<RouteResponse> response;
 
   /// The lines that are not sent yet, and [#END].
-  private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>();
 
   /// Guards the calls of the listener, because they must not overlap. The service may hold locks of
   /// its own when it calls this object. To avoid a deadlock, the listener is never called while the
@@ -45,7 +46,7 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
 
   // The fields below are guarded by this object.
 
-  private String reply = "{}";
+  private RouteResponse reply = RouteResponse.json(200, "{}");
   private boolean responded;
   private boolean closed;
 
@@ -100,10 +101,15 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
       return;
     }
     if (isStream()) {
-      lines.add("{\"result\":" + JsonMessages.print(message) + "}\n");
+      lines.add(
+          body -> {
+            body.write("{\"result\":");
+            JsonMessages.print(message, body);
+            body.write("}\n");
+          });
       respondWithLines(200);
     } else {
-      reply = JsonMessages.print(message, REPLY_CHARS_MAX);
+      reply = JsonReply.of(message);
     }
   }
 
@@ -115,9 +121,11 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
   }
 
   private void writeLines(OutputStream target) throws IOException {
+    Writer body = JsonReply.writer(target);
     try {
-      for (String line = lines.take(); !line.equals(END); line = lines.take()) {
-        target.write(line.getBytes(StandardCharsets.UTF_8));
+      for (Line line = lines.take(); !line.equals(END); line = lines.take()) {
+        line.writeTo(body);
+        body.flush();
         if (lines.isEmpty()) {
           continueService();
         }
@@ -149,10 +157,10 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
     }
     closed = true;
     if (!isStream()) {
-      response.accept(status.isOk() ? RouteResponse.json(200, reply) : JsonErrors.response(status));
+      response.accept(status.isOk() ? reply : JsonErrors.response(status));
     } else {
       if (!status.isOk()) {
-        lines.add(JsonErrors.line(status));
+        lines.add(body -> body.write(JsonErrors.line(status)));
       }
       lines.add(END);
       respondWithLines(JsonErrors.httpStatus(status.getCode()));

@@ -104,19 +104,7 @@ final class JsonMessages {
     }
   }
 
-  /// The text of a message of any length.
-  static String print(MessageOrBuilder message) {
-    return print(message, Integer.MAX_VALUE);
-  }
-
-  /// @throws StatusRuntimeException if the text would be longer than `charsMax`
-  static String print(MessageOrBuilder message, int charsMax) {
-    LimitedText text = new LimitedText(charsMax);
-    try {
-      PRINTER.appendTo(message, text);
-      return text.toString();
-    } catch (IOException e) {
-      throw new AssertionError("printing fails only for messages that contain an Any", e);
-    }
+  static void print(MessageOrBuilder message, Appendable text) throws IOException {
+    PRINTER.appendTo(message, text);
   }
 }

@@ -48,7 +48,7 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /// The bytes themselves, which must not be changed.
-  byte[] shared() {
+  public byte[] shared() {
     return bytes;
   }
 
