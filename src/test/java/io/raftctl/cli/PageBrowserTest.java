@@ -55,14 +55,15 @@ class PageBrowserTest {
       browser.press(Keys.END);
       browser.awaitText("#sentence", "writes work");
 
-      // After Enter on an earlier event, the focus is in the card, so screen readers read it.
+      // After Enter on an earlier event, the focus is in the card, and screen readers get its text.
       browser.run("document.querySelector('#card li:last-child button').focus()");
       browser.press(Keys.ENTER);
       Await.until(
           "the focus is in the card",
           Duration.ofSeconds(20),
           () -> browser.run("return document.activeElement.id").equals("card"));
-      assertThat(browser.run("return document.activeElement.ariaLive")).isEqualTo("polite");
+      assertThat((String) browser.run("return byId('spoken').textContent"))
+          .contains((String) browser.run("return byId('card').querySelector('.main').textContent"));
 
       browser.run("document.querySelector('.link').focus()");
       browser.press(Keys.ENTER);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 
 /// The moment that a page shows.
 class PlayerBrowserTest {
@@ -86,6 +87,65 @@ class PlayerBrowserTest {
     browser.open(page + "#t=1.000001");
     assertThat(browser.run("return player.time")).isEqualTo(1_000_001L);
     browser.awaitText("#bodies", "term 2");
+  }
+
+  @Test
+  void screenReaderGetsTheChosenNodeOnceWhileThePagePlays() {
+    playWithATimeout();
+    browser.press("1");
+    browser.awaitText("#card", "Node 1: leader in term 2");
+    String spoken = "return document.querySelector('#spoken[role=status]').textContent";
+    Object first = browser.run(spoken);
+    assertThat(first).asString().startsWith("Node 1: leader in term 2. ");
+    awaitCountdown();
+    assertThat(browser.run(spoken)).isEqualTo(first);
+  }
+
+  @Test
+  void eventOnTheCardKeepsTheFocusWhileATimeoutRuns() {
+    playWithATimeout();
+    browser.press("1");
+    browser.awaitText("#card", "Node 1: leader in term 2");
+    browser.run("document.querySelector('#card button').focus()");
+    awaitCountdown();
+    assertThat(browser.run("return document.activeElement.tagName")).isEqualTo("BUTTON");
+  }
+
+  @Test
+  void focusedTimelineKeepsItsValueWhileThePagePlays() {
+    playWithATimeout();
+    browser.press("1");
+    browser.awaitText("#card", "Node 1: leader in term 2");
+    String value = "return byId('line').getAttribute('aria-valuetext')";
+    Object first = browser.run("byId('line').focus();" + value);
+    awaitCountdown();
+    assertThat(browser.run(value)).isEqualTo(first);
+  }
+
+  @Test
+  void screenReaderGetsAnEntryApartFromItsTerm() {
+    playWithATimeout();
+    browser.awaitText("#logs td", "x=1");
+    assertThat(browser.driver().findElement(By.cssSelector("#logs td")).getAccessibleName())
+        .containsPattern("x=1 ?, term 2");
+  }
+
+  /// The leader has one entry, and its timeout ends after 100 s.
+  private void playWithATimeout() {
+    browser.open(page);
+    browser.run(
+        """
+        const now = {due: 1e8, wait: 1e8, log: [[1, 2]], last: 1};
+        run.add({at: 2e6, node: '1', what: 'appends', index: 1, term: 2, command: 'put x 1', now});
+        run.add({at: 9e7, node: '1', now: {commit: 1}});
+        Object.assign(player, {time: 2e6, rate: 1, playing: true});
+        """);
+  }
+
+  private static void awaitCountdown() {
+    String main = "return document.querySelector('#card .main').textContent";
+    Object before = browser.run(main);
+    Await.until("the timeout runs", DRAWING_MAX, () -> !browser.run(main).equals(before));
   }
 
   /// Mail programs take the sign after a link for a part of it.

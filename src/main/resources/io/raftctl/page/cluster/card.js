@@ -1,6 +1,15 @@
 // ---- The card: the chosen element, or the last event ----
 
+/** The state of the card when it was last drawn. */
+const onCard = {at: 0, chosen: null, shape: '', story: []};
+
+/** A timeout on the card changes in every frame. Screen readers cannot process so many changes, and fall silent. */
+const CARD_INTERVAL_MILLIS = 500;
+
 function drawCard(world, time, cluster) {
+  const now = performance.now();
+  if (player.playing && chosen && chosen === onCard.chosen && now - onCard.at < CARD_INTERVAL_MILLIS) return;
+  onCard.at = now;
   const upTo = after(run.moments, time),
     shown = player.shown ?? run.moments[upTo - 1],
     said = chosen && about(world, time, cluster),
@@ -10,32 +19,66 @@ function drawCard(world, time, cluster) {
     .filter(said ? concerns : moment => moment !== shown && !moment.minor)
     .slice(-14)
     .reverse();
-  const card = byId('card'),
-    key = JSON.stringify([said, shown, story.length, upTo]);
-  set(card, {'aria-live': player.playing ? 'off' : 'polite'}); // Nobody can listen to every event.
-  if (key === card.dataset.drawn) return;
-  card.dataset.drawn = key;
-  if (card.contains(document.activeElement)) card.focus(); // Else the focus is lost with the button that was pressed.
-  card.replaceChildren();
-  const put = (parent, name, text, className = '') => {
-    const made = parent.appendChild(document.createElement(name));
-    made.textContent = text;
-    made.className = className;
-    return made;
-  };
-  const {title, sentences} = said ?? {sentences: [shown ?? say('nothing')]};
-  if (note && !said) put(card, 'blockquote', note.text);
-  if (title) put(card, 'h2', title);
-  const [main, ...rest] = sentences.filter(it => it && it.kind !== 'note');
-  if (main) put(card, 'p', main.text, 'main');
-  for (const line of [...rest.map(it => it.text), main?.rule]) if (line) put(card, 'p', line, 'dim');
-  const list = put(card, 'ol', '');
-  for (const moment of story) {
-    const button = put(put(list, 'li', ''), 'button', '');
-    put(button, 'time', clock(moment.at));
-    put(button, 'span', moment.text);
-    button.onclick = () => jump(moment.at, {shown: moment});
+  const {title, sentences} = said ?? {sentences: [shown ?? say('nothing')]},
+    [main, ...rest] = sentences.filter(it => it && it.kind !== 'note');
+  const lines = [
+    ['blockquote', !said && note?.text],
+    ['h2', title],
+    ['p', main?.text, 'main'],
+    ...[...rest.map(it => it.text), main?.rule].map(text => ['p', text, 'dim']),
+  ].filter(([, text]) => text);
+  drawLines(lines);
+  drawStory(story);
+  announce(lines.map(([, text]) => text.replace(/[^.]$/, '$&.')).join(' '), Boolean(said));
+}
+
+function put(parent, name, text, className = '') {
+  const made = parent.appendChild(document.createElement(name));
+  made.textContent = text;
+  made.className = className;
+  return made;
+}
+
+/** Keeps the elements if only their text changes. */
+function drawLines(lines) {
+  const parent = byId('lines'),
+    shape = lines.map(([name, , className]) => [name, className]).join();
+  if (shape !== onCard.shape) {
+    onCard.shape = shape;
+    parent.replaceChildren();
+    for (const line of lines) put(parent, ...line);
   }
+  lines.forEach(([, text], i) => write(parent.children[i], text));
+}
+
+/** Keeps the buttons while the events are the same, so that they keep the focus. */
+function drawStory(story) {
+  const list = byId('story'),
+    isSame = story.length === onCard.story.length && story.every((moment, i) => moment === onCard.story[i]);
+  if (!isSame) {
+    onCard.story = story;
+    if (list.contains(document.activeElement)) byId('card').focus(); // Else the focus is lost with the button that was pressed.
+    list.replaceChildren();
+    for (const moment of story) {
+      const button = put(put(list, 'li', ''), 'button', '');
+      put(button, 'time', '');
+      put(button, 'span', '');
+      button.onclick = () => jump(moment.at, {shown: moment});
+    }
+  }
+  story.forEach(({at, text}, i) => {
+    const button = list.children[i].firstChild;
+    write(button.firstChild, clock(at));
+    write(button.lastChild, text);
+  });
+}
+
+/** Gives the text of the card to screen readers. While the page plays, they get it only once for each choice. */
+function announce(text, isAboutChosen) {
+  const isNewChoice = chosen !== onCard.chosen;
+  onCard.chosen = chosen;
+  if (!player.playing) write(byId('spoken'), text);
+  else if (isNewChoice) write(byId('spoken'), isAboutChosen ? text : '');
 }
 
 /** Whether an event concerns the chosen node or entry. */

@@ -58,7 +58,8 @@ function frame(now) {
   } else if (player.playing) advance(passed * 1000);
   // The page of a running cluster forgets events after an hour.
   if (player.time < run.begin) Object.assign(player, {time: run.begin, shown: null, dirty: true});
-  if (player.playing && player.time >= run.end && !player.follows) player.playing = player.follows = source.live;
+  if (player.playing && player.time >= run.end && !player.follows)
+    Object.assign(player, {playing: source.live, follows: source.live, dirty: true});
   if (player.playing || player.dirty || stage.moving) {
     player.dirty = false;
     draw(passed);

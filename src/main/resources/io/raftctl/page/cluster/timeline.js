@@ -38,12 +38,14 @@ function drawLine(world, time) {
     rowsTop = (asked ? 4.2 : 1.6) * em,
     foot = rowsTop + rowHeight * ids.length;
   byId('moment').style.cssText = `left:${x(time)}px;height:${foot}px`;
-  set(canvas, {
-    'aria-valuemin': 0,
-    'aria-valuemax': (run.end / 1e6).toFixed(1),
-    'aria-valuenow': (time / 1e6).toFixed(1),
-    'aria-valuetext': clock(time),
-  });
+  // A screen reader speaks each new value of the focused slider.
+  if (!player.playing || document.activeElement !== canvas)
+    set(canvas, {
+      'aria-valuemin': 0,
+      'aria-valuemax': (run.end / 1e6).toFixed(1),
+      'aria-valuenow': (time / 1e6).toFixed(1),
+      'aria-valuetext': clock(time),
+    });
   const key = [view.from, span, run.events.length, width, ids.length, chosen, player.rate, dark()].join();
   if (key === view.key) return;
   view.key = key;
