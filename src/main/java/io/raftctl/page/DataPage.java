@@ -60,9 +60,10 @@ public final class DataPage {
         .collect(Collectors.joining());
   }
 
-  /// Allows only this style and this script, and to a live page also requests to its server.
+  /// Allows only this style and this script, and to a live page also requests to its server. The
+  /// page has an empty image as its icon, because browsers would otherwise request one.
   private static String policy(String style, String script, boolean live) {
-    return "default-src 'none'; base-uri 'none'; form-action 'none'; "
+    return "default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; "
         + (live ? "connect-src 'self'; " : "")
         + "style-src '%s'; script-src '%s'".formatted(hash(style), hash(script));
   }

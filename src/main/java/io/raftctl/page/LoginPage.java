@@ -8,7 +8,7 @@ public final class LoginPage {
   public static String html(String problem) {
     String style = DataPage.resource("common.css");
     String policy =
-        "default-src 'none'; base-uri 'none'; form-action 'self'; style-src '%s'"
+        "default-src 'none'; base-uri 'none'; form-action 'self'; img-src data:; style-src '%s'"
             .formatted(DataPage.hash(style));
     return DataPage.resource("login/login.html")
         .replace("@POLICY@", policy)

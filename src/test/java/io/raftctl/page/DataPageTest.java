@@ -60,7 +60,7 @@ class DataPageTest {
 
     assertThat(between(html, "Content-Security-Policy\" content=\"", "\""))
         .isEqualTo(
-            "default-src 'none'; base-uri 'none'; form-action 'none'; "
+            "default-src 'none'; base-uri 'none'; form-action 'none'; img-src data:; "
                 + "style-src '%s'; script-src '%s'"
                     .formatted(
                         hash(between(html, "<style>", "</style>")),
@@ -80,7 +80,9 @@ class DataPageTest {
     Matcher address = Pattern.compile("https?://[^'\"\\s]*").matcher(html);
     assertThat(address.results().map(it -> it.group()).distinct())
         .containsExactly("http://www.w3.org/2000/svg"); // The name of SVG, not an address.
-    assertThat(html)
+    String emptyIcon = "<link rel=\"icon\" href=\"data:,\">"; // It prevents a request for one.
+    assertThat(html).contains(emptyIcon);
+    assertThat(html.replace(emptyIcon, ""))
         .startsWith("<!doctype html>")
         .doesNotContainPattern("\\b(src|href|style|on[a-z]+)=\"")
         .doesNotContainPattern("@[A-Z]+@");
