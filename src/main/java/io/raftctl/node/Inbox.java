@@ -5,6 +5,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -31,11 +32,15 @@ final class Inbox {
   private final ArrayDeque<Input> urgent = new ArrayDeque<>();
   private final ArrayDeque<Input> inputs = new ArrayDeque<>();
   private final long bytesMax;
+  private final Executor afterArrivals;
   private long bytes;
   private boolean woken;
   private boolean closed;
 
-  Inbox(long bytesMax) {
+  /// @param afterArrivals runs the wake-up for a command once the commands that arrived with it are
+  ///   added, too. An earlier wake-up would spend a turn and a sync on the first command alone
+  Inbox(long bytesMax, Executor afterArrivals) {
+    this.afterArrivals = afterArrivals;
     this.bytesMax = bytesMax;
   }
 
@@ -124,8 +129,19 @@ final class Inbox {
 
   private void add(ArrayDeque<Input> queue, Input input) {
     queue.addLast(input);
-    if (queue.size() == 1) {
+    if (!(input instanceof Input.Propose)) {
       arrived.signal();
+    } else if (queue.size() == 1) {
+      afterArrivals.execute(this::signal);
+    }
+  }
+
+  private void signal() {
+    lock.lock();
+    try {
+      arrived.signal();
+    } finally {
+      lock.unlock();
     }
   }
 

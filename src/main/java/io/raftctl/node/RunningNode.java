@@ -58,9 +58,9 @@ public final class RunningNode implements Node {
 
   private static final long COMMITTED_BYTES_MAX = 1 << 20;
 
-  private final Inbox inbox = new Inbox(INBOX_BYTES_MAX);
+  private final Inbox inbox;
   private final PendingRequests pending = new PendingRequests();
-  private final CatchUp catchUp = new CatchUp(pending, inbox::put);
+  private final CatchUp catchUp;
   private final NodeCounters counters = new NodeCounters();
   private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
   private final NodeStorage storage;
@@ -95,6 +95,8 @@ public final class RunningNode implements Node {
       NodeClock clock,
       RandomGenerator random,
       NodeListener listener) {
+    this.inbox = new Inbox(INBOX_BYTES_MAX, transport::afterArrivals);
+    this.catchUp = new CatchUp(pending, inbox::put);
     this.storage = storage;
     this.listener = listener;
     this.clock = clock;

@@ -17,6 +17,11 @@ record ReportingTransport(Transport network, NodeFeed feed) implements Transport
   }
 
   @Override
+  public void afterArrivals(Runnable task) {
+    network.afterArrivals(task);
+  }
+
+  @Override
   public SortedMap<NodeId, Duration> roundTrips() {
     return network.roundTrips();
   }

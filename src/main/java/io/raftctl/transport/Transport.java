@@ -15,6 +15,12 @@ import java.util.SortedMap;
 public interface Transport {
   void send(List<Message> messages);
 
+  /// Runs a short task once the calling thread has passed on all requests and messages that arrived
+  /// together. On a thread that reads no sockets, the task runs at once.
+  default void afterArrivals(Runnable task) {
+    task.run();
+  }
+
   /// The known round trip times by peer. The map is immutable: a change creates a new one.
   default SortedMap<NodeId, Duration> roundTrips() {
     return Collections.emptySortedMap();

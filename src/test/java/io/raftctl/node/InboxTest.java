@@ -8,8 +8,10 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /// The inputs that wait for the next turn, and those that are refused.
@@ -17,7 +19,7 @@ final class InboxTest {
   private static final NodeId PEER = new NodeId("2");
   private static final NodeId SELF = new NodeId("1");
 
-  private final Inbox inbox = new Inbox(10_000);
+  private final Inbox inbox = new Inbox(10_000, Runnable::run);
 
   private static Input received(Message message) {
     return new Input.Received(message, 7, FormatVersion.NEWEST);
@@ -62,6 +64,25 @@ final class InboxTest {
   /// Fills the inbox until it refuses even the smallest input.
   private int fillUp() {
     return fillUp(entries(1000)) + fillUp(new Input.Propose(1, new byte[0]));
+  }
+
+  @Test
+  void commandsThatArriveTogetherWakeTheLoopOnce() throws Exception {
+    List<Runnable> wakeUps = new ArrayList<>();
+    Inbox later = new Inbox(10_000, wakeUps::add);
+    List<Input> turn = new ArrayList<>();
+    FutureTask<Boolean> wait = new FutureTask<>(() -> later.drainTo(turn, 10, Long.MAX_VALUE));
+    Thread loop = Thread.ofPlatform().daemon().start(wait);
+    Await.until("the loop waits", () -> loop.getState() == Thread.State.TIMED_WAITING);
+
+    for (long ticket = 1; ticket <= 3; ticket++) {
+      assertThat(later.offer(new Input.Propose(ticket, new byte[0]))).isTrue();
+    }
+    assertThat(wakeUps).hasSize(1);
+    wakeUps.getFirst().run();
+
+    assertThat(wait.get()).isFalse();
+    assertThat(turn).hasSize(3);
   }
 
   @Test

@@ -206,6 +206,15 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
+  public void afterArrivals(Runnable task) {
+    if (io.isCurrent()) {
+      io.execute(task);
+    } else {
+      task.run();
+    }
+  }
+
+  @Override
   public SortedMap<NodeId, Duration> roundTrips() {
     return traffic.roundTrips.shortest();
   }
