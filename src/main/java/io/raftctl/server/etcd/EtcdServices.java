@@ -68,6 +68,7 @@ public final class EtcdServices implements AutoCloseable {
     this.others =
         List.of(
             watches,
+            new RelayService(kv),
             new LockService(local),
             new ElectionService(local),
             new ClusterService(

@@ -30,6 +30,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes keys.
 ///
@@ -94,7 +95,8 @@ final class KvService extends KVGrpc.KVImplBase {
             () -> StoreRequests.put(message),
             false,
             StoreReplies::put,
-            leader -> leader.put(message)),
+            there -> there.put(message)),
+        leader.batched(message),
         client);
   }
 
@@ -149,6 +151,11 @@ final class KvService extends KVGrpc.KVImplBase {
   }
 
   private <R extends Result, A> void answer(KvCall<R, A> call, StreamObserver<A> client) {
+    answer(call, null, client);
+  }
+
+  private <R extends Result, A> void answer(
+      KvCall<R, A> call, LeaderCalls.@Nullable Batched<A> batched, StreamObserver<A> client) {
     try {
       Request request = call.convert.get();
       RequestRules.check(request, settings.operationsMax());
@@ -167,7 +174,8 @@ final class KvService extends KVGrpc.KVImplBase {
               quick,
               reads ? reader(call, request) : writer(call, request),
               KVGrpc::newBlockingStub,
-              call.there),
+              call.there,
+              batched),
           client);
     } catch (StoreException refusal) {
       client.onError(EtcdError.of(refusal.code()).toException());

@@ -10,6 +10,8 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.node.Answer;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
 import io.raftctl.request.ErrorCode;
@@ -46,11 +48,13 @@ final class LeaderCalls implements AutoCloseable {
   private final ServedNode served;
   private final IoThread io;
   private final PeerChannels peers;
+  private final PutBatches batches;
 
   LeaderCalls(ServedNode served, IoThread io) {
     this.served = served;
     this.io = io;
     this.peers = new PeerChannels(io);
+    this.batches = new PutBatches(peers, io);
   }
 
   /// A request of a client, and the two ways to answer it.
@@ -60,12 +64,43 @@ final class LeaderCalls implements AutoCloseable {
   /// @param here answers on this node, if it leads
   /// @param service the service of the leader
   /// @param there sends the same request to the leader, and returns its reply
+  /// @param batched sends it to the leader together with others; null if it needs a call of its own
   record Request<S, A>(
       boolean repeatable,
       boolean quick,
       LocalAnswer<A> here,
       Function<Channel, S> service,
-      Function<S, A> there) {}
+      Function<S, A> there,
+      @Nullable Batched<A> batched) {
+    Request(
+        boolean repeatable,
+        boolean quick,
+        LocalAnswer<A> here,
+        Function<Channel, S> service,
+        Function<S, A> there) {
+      this(repeatable, quick, here, service, there, null);
+    }
+  }
+
+  /// Sends a request to the leader together with those of other clients.
+  @FunctionalInterface
+  interface Batched<A> {
+    void send(Address leader, Deadline deadline, Consumer<LeaderReply<A>> done);
+  }
+
+  /// Returns the reply of the leader, and may wait for it.
+  @FunctionalInterface
+  interface LeaderReply<A> {
+    /// @throws StatusRuntimeException if the leader refuses the request
+    A get() throws UnknownHostException, NoAnswerException;
+  }
+
+  /// The way to pass on a put together with others; null if it needs a call of its own.
+  @Nullable Batched<PutResponse> batched(PutRequest put) {
+    return PutBatches.takes(put)
+        ? (leader, deadline, done) -> batches.add(leader, put, deadline, done)
+        : null;
+  }
 
   /// Answers a request on this node.
   @FunctionalInterface
@@ -157,8 +192,11 @@ final class LeaderCalls implements AutoCloseable {
             left(), maker -> LeaderCalls.this.reply(maker, request.quick, client), this::failed);
       } else if (served.faults().cutsTo(known)) {
         tryAgain();
+      } else if (request.batched != null && id == null && permissions.prefix().isEmpty()) {
+        // A batch has no headers for the id or the prefix of a single request.
+        request.batched.send(leader, deadline, this::passBack);
       } else {
-        Thread.ofVirtual().name("to-leader").start(() -> passOn(leader));
+        Thread.ofVirtual().name("to-leader").start(() -> passBack(() -> ask(leader)));
       }
     }
 
@@ -215,14 +253,17 @@ final class LeaderCalls implements AutoCloseable {
       }
     }
 
-    private void passOn(Address leader) {
+    private A ask(Address leader) throws UnknownHostException, NoAnswerException {
+      Function<S, A> question = stub -> request.there.apply(headed(stub));
+      return repeatable()
+          ? peers.ask(leader, left(), request.service, question)
+          : peers.askOnce(leader, left(), request.service, question);
+    }
+
+    /// Gives the reply of the leader to the client, or tries again.
+    private void passBack(LeaderReply<A> reply) {
       try {
-        Function<S, A> question = stub -> request.there.apply(headed(stub));
-        client.onNext(
-            fromHere(
-                repeatable()
-                    ? peers.ask(leader, left(), request.service, question)
-                    : peers.askOnce(leader, left(), request.service, question)));
+        client.onNext(fromHere(reply.get()));
         client.onCompleted();
       } catch (UnknownHostException e) {
         tryAgain();

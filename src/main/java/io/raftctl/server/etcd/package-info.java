@@ -5,6 +5,8 @@
 /// KvService   -> StoreRequests -> the store -> StoreReplies
 ///     |
 /// LeaderCalls -> this node if it leads, otherwise the same call to the leader
+///     |
+/// PutBatches  -> RelayService of the leader: many small puts in one call
 ///
 /// node.store.KeyWatch -> WatchStream: sends the events of a watch
 ///

@@ -46,6 +46,7 @@ public final class RequiredRole {
       // KV/Txn is not listed: some transactions only read, so `KeyAccess` checks whether one needs
       // WRITE.
       case "etcdserverpb.KV/Put",
+          "raftctl.v1.Relay/Puts",
           "etcdserverpb.KV/DeleteRange",
           "etcdserverpb.KV/Compact",
           "etcdserverpb.Lease/LeaseGrant",

@@ -1,0 +1,159 @@
+package io.raftctl.server.etcd;
+
+import io.grpc.Deadline;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.PutResponse;
+import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.PutOutcome;
+import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.security.Permissions;
+import io.raftctl.server.etcd.LeaderCalls.LeaderReply;
+import io.raftctl.server.served.PeerChannels;
+import io.raftctl.server.served.PeerChannels.NoAnswerException;
+import io.raftctl.transport.Address;
+import io.raftctl.transport.grpc.IoThread;
+import io.raftctl.transport.grpc.NodeRefusal;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+
+/// Passes the puts of many clients on to the leader in one call ([RelayService]). A call for each
+/// put would cost both nodes more than the put itself.
+///
+/// Puts that arrive together travel together. While many puts are under way, new ones also wait for
+/// the next answer of the leader, but for at most [#WAIT_MAX].
+final class PutBatches {
+  /// With fewer puts under way, the node is not busy, so waiting would only add latency.
+  private static final int BUSY_PUTS = 8;
+
+  private static final Duration WAIT_MAX = Duration.ofMillis(2);
+
+  /// A full batch of such puts has 1 MiB.
+  private static final int PUT_BYTES_MAX = 4096;
+
+  private record Put(
+      Address leader,
+      PutRequest request,
+      Deadline deadline,
+      Consumer<LeaderReply<PutResponse>> done) {}
+
+  private final PeerChannels peers;
+  private final IoThread io;
+
+  // Only the thread `io` uses the fields below.
+
+  /// The next batch. All its puts are for the same leader.
+  private List<Put> waiting = new ArrayList<>();
+
+  private int underWay;
+
+  /// The number of batches so far.
+  private long sent;
+
+  PutBatches(PeerChannels peers, IoThread io) {
+    this.peers = peers;
+    this.io = io;
+  }
+
+  /// Whether the put and its reply are small enough for a batch.
+  static boolean takes(PutRequest request) {
+    return !request.getPrevKv() && request.getSerializedSize() <= PUT_BYTES_MAX;
+  }
+
+  /// Sends the put at most once. Any thread may call.
+  ///
+  /// @param done called on the thread `io`, by the latest deadline of the batch
+  void add(
+      Address leader,
+      PutRequest request,
+      Deadline deadline,
+      Consumer<LeaderReply<PutResponse>> done) {
+    io.execute(() -> add(new Put(leader, request, deadline, done)));
+  }
+
+  private void add(Put put) {
+    if (!waiting.isEmpty() && !waiting.getFirst().leader.equals(put.leader)) {
+      send(sent);
+    }
+    waiting.add(put);
+    long number = sent;
+    if (waiting.size() == RelayService.PUTS_MAX) {
+      send(number);
+    } else if (waiting.size() == 1 && underWay < BUSY_PUTS) {
+      io.execute(() -> send(number));
+    } else if (waiting.size() == 1) {
+      io.schedule(WAIT_MAX, () -> send(number));
+    }
+  }
+
+  /// Sends the batch with this number, unless it is sent already or empty.
+  private void send(long number) {
+    if (number != sent || waiting.isEmpty()) {
+      return;
+    }
+    List<Put> batch = waiting;
+    waiting = new ArrayList<>();
+    sent++;
+    underWay += batch.size();
+    Thread.ofVirtual()
+        .name("to-leader")
+        .start(
+            () -> {
+              IntFunction<LeaderReply<PutResponse>> replies = ask(batch);
+              io.execute(() -> answer(batch, replies));
+            });
+  }
+
+  /// Waits for the leader, and returns the reply for each position of the batch.
+  private IntFunction<LeaderReply<PutResponse>> ask(List<Put> batch) {
+    PutBatch.Builder puts = PutBatch.newBuilder();
+    long nanos = 0;
+    for (Put put : batch) {
+      puts.addPuts(put.request);
+      nanos = Math.max(nanos, put.deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+    try {
+      List<PutOutcome> outcomes =
+          peers
+              .askOnce(
+                  batch.getFirst().leader,
+                  Duration.ofNanos(nanos),
+                  RelayGrpc::newBlockingStub,
+                  leader -> PassedOn.mark(Permissions.ALL, leader).puts(puts.build()))
+              .getOutcomesList();
+      if (outcomes.size() != batch.size()) {
+        throw EtcdError.CONNECTION_LOST.toException();
+      }
+      return position -> () -> reply(outcomes.get(position));
+    } catch (UnknownHostException | NoAnswerException | StatusRuntimeException failure) {
+      return _ ->
+          () -> {
+            throw failure;
+          };
+    }
+  }
+
+  /// @throws StatusRuntimeException if the put has failed
+  private static PutResponse reply(PutOutcome outcome) {
+    if (outcome.hasReply()) {
+      return outcome.getReply();
+    }
+    Status status =
+        Status.fromCodeValue(outcome.getStatus()).withDescription(outcome.getDescription());
+    throw NodeRefusal.refusal(status, outcome.getCode());
+  }
+
+  private void answer(List<Put> batch, IntFunction<LeaderReply<PutResponse>> replies) {
+    underWay -= batch.size();
+    send(sent);
+    for (int position = 0; position < batch.size(); position++) {
+      batch.get(position).done.accept(replies.apply(position));
+    }
+  }
+}

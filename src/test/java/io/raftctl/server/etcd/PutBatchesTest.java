@@ -1,0 +1,118 @@
+package io.raftctl.server.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.raftctl.node.Answer;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.KeyValue;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.PutResponse;
+import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.testing.Await;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Many puts at once, which a follower passes on to its leader.
+class PutBatchesTest {
+  /// More than fit into two batches.
+  private static final int PUTS = 2 * RelayService.PUTS_MAX + 1;
+
+  private static PutRequest put(int number) {
+    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k" + number)).build();
+  }
+
+  private static List<Future<PutResponse>> send(Channel node, IntFunction<PutRequest> puts) {
+    return IntStream.range(0, PUTS)
+        .<Future<PutResponse>>mapToObj(number -> KVGrpc.newFutureStub(node).put(puts.apply(number)))
+        .toList();
+  }
+
+  /// Every seventh put names a lease that does not exist.
+  @Test
+  void eachPutGetsItsOwnReply(@TempDir Path folder) throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder)) {
+      long version = 0;
+      for (Channel node : nodes.channels()) {
+        version++;
+        List<Future<PutResponse>> replies =
+            send(node, number -> put(number).toBuilder().setLease(number % 7 == 0 ? 9 : 0).build());
+        for (int number = 0; number < PUTS; number++) {
+          if (number % 7 == 0) {
+            assertThatThrownBy(replies.get(number)::get)
+                .hasRootCauseMessage("NOT_FOUND: etcdserver: requested lease not found");
+          } else {
+            long revision = replies.get(number).get().getHeader().getRevision();
+            RangeRequest read = RangeRequest.newBuilder().setKey(put(number).getKey()).build();
+            assertThat(KVGrpc.newBlockingStub(node).range(read).getKvs(0))
+                .returns(revision, KeyValue::getModRevision)
+                .returns(version, KeyValue::getVersion);
+          }
+        }
+      }
+    }
+  }
+
+  @Test
+  void putsHaveAnUnknownOutcomeIfTheConnectionBreaks() throws Exception {
+    OneNode leader = new OneNode();
+    try (OneNode follower = OneNode.following(leader.address)) {
+      List<Future<PutResponse>> replies;
+      try (leader) {
+        leader.store.beginRevisions();
+        leader.node.hold();
+        replies = send(follower.channel, PutBatchesTest::put);
+        Await.until("the leader has all puts", () -> leader.node.held() == PUTS);
+      }
+      for (Future<PutResponse> reply : replies) {
+        assertThatThrownBy(reply::get)
+            .hasRootCauseMessage(
+                "UNAVAILABLE: etcdserver: request timed out, possibly due to connection lost");
+      }
+    }
+  }
+
+  @Test
+  void putsAreSentAgainIfTheNodeDidNotLead() throws Exception {
+    try (OneNode leader = new OneNode();
+        OneNode follower = OneNode.following(leader.address)) {
+      leader.store.beginRevisions();
+      leader.node.hold();
+      List<Future<PutResponse>> replies = send(follower.channel, PutBatchesTest::put);
+      Await.until("the leader has all puts", () -> leader.node.held() == PUTS);
+
+      leader.node.answer = new Answer.Unavailable("the disk is full", true);
+      leader.node.release(new Answer.NotLeader(null));
+
+      for (Future<PutResponse> reply : replies) {
+        assertThatThrownBy(reply::get).hasMessageContaining("database space exceeded");
+      }
+    }
+  }
+
+  @Test
+  void leaderRefusesABatchThatCouldTakeMuchTimeOrMemory() throws Exception {
+    List<List<PutRequest>> batches =
+        List.of(
+            List.of(),
+            Collections.nCopies(RelayService.PUTS_MAX + 1, put(1)),
+            List.of(put(1).toBuilder().setPrevKv(true).build()));
+    try (OneNode leader = new OneNode()) {
+      for (List<PutRequest> puts : batches) {
+        PutBatch batch = PutBatch.newBuilder().addAllPuts(puts).build();
+        assertThatThrownBy(() -> RelayGrpc.newBlockingStub(leader.channel).puts(batch))
+            .hasMessageStartingWith("INVALID_ARGUMENT: a batch has 1 to 256 puts");
+      }
+    }
+  }
+}
