@@ -45,6 +45,9 @@ final class LeaderCalls implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
 
+  /// The interval at which a repeatable call to the leader checks whether another node leads now.
+  private static final Duration LEADER_CHECK = Duration.ofMillis(100);
+
   private final ServedNode served;
   private final IoThread io;
   private final PeerChannels peers;
@@ -196,7 +199,7 @@ final class LeaderCalls implements AutoCloseable {
         // A batch has no headers for the id or the prefix of a single request.
         request.batched.send(leader, deadline, this::passBack);
       } else {
-        Thread.ofVirtual().name("to-leader").start(() -> passBack(() -> ask(leader)));
+        Thread.ofVirtual().name("to-leader").start(() -> passBack(() -> ask(known, leader)));
       }
     }
 
@@ -253,11 +256,33 @@ final class LeaderCalls implements AutoCloseable {
       }
     }
 
-    private A ask(Address leader) throws UnknownHostException, NoAnswerException {
+    private A ask(NodeId node, Address leader) throws UnknownHostException, NoAnswerException {
       Function<S, A> question = stub -> request.there.apply(headed(stub));
-      return repeatable()
-          ? peers.ask(leader, left(), request.service, question)
-          : peers.askOnce(leader, left(), request.service, question);
+      if (!repeatable()) {
+        return peers.askOnce(leader, left(), request.service, question);
+      }
+      Context.CancellableContext asking = Context.ROOT.withCancellation();
+      Context outer = asking.attach();
+      try {
+        cancelAtNextLeader(node, asking);
+        return peers.ask(leader, left(), request.service, question);
+      } finally {
+        asking.detachAndCancel(outer, null);
+      }
+    }
+
+    /// A leader that is paused, or whose host is down, neither answers nor closes the connection.
+    private void cancelAtNextLeader(NodeId asked, Context.CancellableContext asking) {
+      io.schedule(
+          LEADER_CHECK,
+          () -> {
+            NodeId now = served.node().status().leader();
+            if (now != null && !now.equals(asked)) {
+              asking.close();
+            } else if (!asking.isCancelled()) {
+              cancelAtNextLeader(asked, asking);
+            }
+          });
     }
 
     /// Gives the reply of the leader to the client, or tries again.

@@ -18,6 +18,7 @@ import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.raft.NodeId;
@@ -28,8 +29,13 @@ import io.raftctl.statemachine.store.keyspace.RequestFormat;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.transport.Address;
 import io.raftctl.transport.Link;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +99,21 @@ class PassedOnTest {
     follower.links.unblock();
     assertThat(client.range(get).getCount()).isZero();
     assertThat(leader.node.committed(1)).hasSize(1); // The first read makes the history long.
+  }
+
+  @Test
+  void readGoesToTheNextLeaderIfTheOldOneIsSilent() throws Exception {
+    NodeId old = new NodeId("3");
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      follower.served.members().put(old, new Address("127.0.0.1", silent.getLocalPort()));
+      follower.node.leader = old;
+      RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+      Future<RangeResponse> reply = KVGrpc.newFutureStub(follower.channel).range(get);
+      try (Socket _ = silent.accept()) {
+        follower.node.leader = new NodeId("2");
+        assertThat(reply.get().getHeader().getRevision()).isEqualTo(1);
+      }
+    }
   }
 
   /// A stub whose calls have a token for the keys that begin with `app/`.
