@@ -6,11 +6,14 @@ import io.grpc.stub.StreamObserver;
 import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
 import io.raftctl.proto.etcd.LeaseKeepAliveResponse;
 import io.raftctl.server.grpc.CallAccess;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
-/// A stream of requests to renew leases. Replies come in any order, and name their leases. While
-/// the client does not read its replies, no more requests are taken. The stream ends if the client
-/// loses its permission.
+/// A stream of requests to renew leases. The renewals run at the same time, and their replies come
+/// in the order of the requests. While the client does not read its replies, no more requests are
+/// taken. The stream ends if the client loses its permission.
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   private final BiConsumer<LeaseKeepAliveRequest, StreamObserver<LeaseKeepAliveResponse>> renewal;
   private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
@@ -21,7 +24,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
   // The fields below are guarded by this object, as are the replies to `client`.
 
-  private int pending;
+  /// The requests without a reply on the stream, in their order.
+  private final Deque<Renewal> pending = new ArrayDeque<>();
+
   private boolean clientDone;
   private boolean ended;
 
@@ -51,10 +56,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
   @Override
   public void onNext(LeaseKeepAliveRequest request) {
+    Renewal reply = new Renewal();
     synchronized (this) {
-      pending++;
+      pending.addLast(reply);
     }
-    ReplySender reply = new ReplySender();
     try {
       CallAccess.checkAgain();
     } catch (StatusRuntimeException refusal) {
@@ -74,42 +79,51 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   @Override
   public synchronized void onCompleted() {
     clientDone = true;
-    completeIfDone();
+    sendReplies();
   }
 
-  private void completeIfDone() {
-    if (clientDone && pending == 0 && !ended) {
+  /// Sends the replies that are next, and ends the stream after the last one or at an error.
+  private void sendReplies() {
+    while (!ended && !pending.isEmpty()) {
+      Runnable sending = pending.getFirst().sending;
+      if (sending == null) {
+        return;
+      }
+      pending.removeFirst();
+      sending.run();
+    }
+    if (clientDone && !ended) {
       ended = true;
       client.onCompleted();
     }
   }
 
-  /// Puts the reply to one request on the stream.
-  private final class ReplySender implements StreamObserver<LeaseKeepAliveResponse> {
+  /// Takes the reply to one request.
+  private final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
+    /// Puts the reply or the error on the stream; null until it is there.
+    private @Nullable Runnable sending;
+
     @Override
     public void onNext(LeaseKeepAliveResponse reply) {
-      synchronized (KeepAliveStream.this) {
-        if (!ended) {
-          client.onNext(reply);
-        }
-      }
+      finish(() -> client.onNext(reply));
     }
 
     @Override
     public void onError(Throwable error) {
-      synchronized (KeepAliveStream.this) {
-        if (!ended) {
-          ended = true;
-          client.onError(error);
-        }
-      }
+      finish(
+          () -> {
+            ended = true;
+            client.onError(error);
+          });
     }
 
     @Override
-    public void onCompleted() {
+    public void onCompleted() {}
+
+    private void finish(Runnable outcome) {
       synchronized (KeepAliveStream.this) {
-        pending--;
-        completeIfDone();
+        sending = outcome;
+        sendReplies();
       }
     }
   }
