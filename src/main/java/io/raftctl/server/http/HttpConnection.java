@@ -277,9 +277,14 @@ final class HttpConnection extends ChannelDuplexHandler {
     head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
     head.headers().set(HttpHeaderNames.CONNECTION, reusable ? "keep-alive" : "close");
     HttpUtil.setTransferEncodingChunked(head, chunked);
+    ChannelHandlerContext codec = ctx.pipeline().context(HttpServerCodec.class);
+    if (codec == null) { // The connection is closed.
+      stream.close();
+      return;
+    }
     ctx.writeAndFlush(head);
     try {
-      stream.writeTo(new StreamedBody(ctx));
+      stream.writeTo(new StreamedBody(codec, chunked));
       ctx.executor().execute(() -> finish(ctx, new byte[0], 0, reusable));
     } catch (IOException | RuntimeException e) {
       ctx.close(); // The last chunk is missing, so the client sees that the body is incomplete.

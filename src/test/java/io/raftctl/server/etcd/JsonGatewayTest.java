@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
+import io.raftctl.transport.Address;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -190,6 +194,47 @@ class JsonGatewayTest {
     List<String> lines = watch(node(1), watches);
     assertThat(lines).isEqualTo(watch(etcd.endpoint(), watches));
     assertThat(lines).anyMatch(line -> line.contains("\"events\":[{\"kv\":{\"key\":\"dzE=\""));
+  }
+
+  @Test
+  void renewalsAreAnsweredInTheirOrder() throws Exception {
+    List<String> ids = IntStream.range(1000, 1100).mapToObj(String::valueOf).toList();
+    String renewals = ids.stream().map("{\"ID\":%s}"::formatted).collect(Collectors.joining());
+    for (int number = 0; number < 3; number++) {
+      assertThat(answer(node(number), "/v3/lease/keepalive", renewals).lines())
+          .extracting(line -> line.replaceAll(".*\"ID\":\"([0-9]+)\".*", "$1"))
+          .isEqualTo(ids);
+    }
+  }
+
+  /// OpenStack's client etcd3gw parses each chunk as one message.
+  @Test
+  void longLineOfAWatchIsOneChunk() throws Exception {
+    String value = "A".repeat(200_000);
+    String put = "{\"key\":\"bA==\",\"value\":\"" + value + "\"}";
+    String reply = answer(node(0), "/v3/kv/put", put);
+    assertThat(reply).isEqualTo(answer(etcd.endpoint(), "/v3/kv/put", put));
+    String revision = reply.replaceAll(".*\"revision\":\"([0-9]+)\".*", "$1");
+    String watch = "{\"create_request\":{\"key\":\"bA==\",\"start_revision\":" + revision + "}}";
+    String request =
+        "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
+            .formatted(watch.length(), watch);
+    Address address = Address.parse(node(0));
+    try (Socket socket = new Socket(address.host(), address.port())) {
+      socket.setSoTimeout(60_000);
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      BufferedReader reader =
+          new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+      String size = "";
+      String line = reader.readLine();
+      while (!line.contains("\"events\"")) {
+        size = line;
+        line = reader.readLine();
+      }
+      assertThat(line).contains(value).endsWith("}");
+      assertThat(Integer.parseInt(size, 16)).isEqualTo(line.length() + 1);
+    }
   }
 
   /// The first three lines, sorted: the reply to a request may come before or after events.

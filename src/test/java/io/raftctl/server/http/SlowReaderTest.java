@@ -123,7 +123,7 @@ class SlowReaderTest {
   @Test
   void longWriteOfAStreamIsSentInPieces() throws Exception {
     EmbeddedChannel client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
-    new StreamedBody(client.pipeline().firstContext()).write(new byte[ANSWER_BYTES]);
+    new StreamedBody(client.pipeline().firstContext(), true).write(new byte[ANSWER_BYTES]);
     assertThat(client.outboundMessages()).hasSize(16);
     client.finishAndReleaseAll();
   }

@@ -9,9 +9,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.served.RequestException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,9 +26,10 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
   /// The service pauses a stream while this many replies wait for the client.
   private static final int WAITING_MAX = 8;
 
-  /// A line of a stream. Its text is made while it is sent, because it may be very long.
+  /// A line of a stream. Its text is made right before it is sent, because it may be very long.
   private interface Line {
-    void writeTo(Writer body) throws IOException;
+    /// Writes the whole line at once, so that it is one chunk of HTTP, as in etcd.
+    void writeTo(OutputStream body) throws IOException;
   }
 
   private static final Line END = _ -> {};
@@ -101,16 +104,21 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
       return;
     }
     if (isStream()) {
-      lines.add(
-          body -> {
-            body.write("{\"result\":");
-            JsonMessages.print(message, body);
-            body.write("}\n");
-          });
+      lines.add(body -> writeResult(message, body));
       respondWithLines(200);
     } else {
       reply = JsonReply.of(message);
     }
+  }
+
+  private static void writeResult(Message result, OutputStream body) throws IOException {
+    // Base64 makes values a third longer.
+    ByteArrayOutputStream line = new ByteArrayOutputStream(result.getSerializedSize() / 2 * 3);
+    Writer text = JsonReply.writer(line);
+    text.write("{\"result\":");
+    JsonMessages.print(result, text);
+    text.append("}\n").flush();
+    line.writeTo(body);
   }
 
   private void respondWithLines(int status) {
@@ -121,11 +129,9 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
   }
 
   private void writeLines(OutputStream target) throws IOException {
-    Writer body = JsonReply.writer(target);
     try {
       for (Line line = lines.take(); !line.equals(END); line = lines.take()) {
-        line.writeTo(body);
-        body.flush();
+        line.writeTo(target);
         if (lines.isEmpty()) {
           continueService();
         }
@@ -160,7 +166,7 @@ final class JsonCall<Q extends Message, A extends Message> extends ServerCall<Q,
       response.accept(status.isOk() ? reply : JsonErrors.response(status));
     } else {
       if (!status.isOk()) {
-        lines.add(body -> body.write(JsonErrors.line(status)));
+        lines.add(body -> body.write(JsonErrors.line(status).getBytes(StandardCharsets.UTF_8)));
       }
       lines.add(END);
       respondWithLines(JsonErrors.httpStatus(status.getCode()));
