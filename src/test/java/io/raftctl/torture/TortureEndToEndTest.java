@@ -77,7 +77,9 @@ class TortureEndToEndTest {
     assertThat(read("page.html"))
         .contains("Torture, seed 1", "No acknowledged write was lost")
         .contains("\"message\":\"entries\"", "\"what\":\"crashes\"", "Fault: killed ")
-        .doesNotContain("src=", "href=", "@DATA@");
+        .containsOnlyOnce("href=")
+        .contains("<link rel=\"icon\" href=\"data:,\">")
+        .doesNotContain("src=", "@DATA@");
     ProcessRun explained = torture("explain", "leader", "--from", "page.html");
     assertThat(explained.out()).as(explained.err()).containsPattern("Node [0-9]+: leader in term");
     assertThat(read("h.jsonl")).contains("\"f\":\"cas\"", "{\"fault\":\"");
