@@ -4,8 +4,9 @@ import io.raftctl.statemachine.store.keyspace.KeyChange;
 import io.raftctl.statemachine.store.keyspace.KeyRange;
 import io.raftctl.statemachine.store.keyspace.KeySpace;
 import io.raftctl.statemachine.store.keyspace.StoreException;
+import java.time.Duration;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /// Tells watches which revisions change their keys. The watches read the events themselves from the
 /// history of the store, so nothing is stored for a slow one.
@@ -13,6 +14,16 @@ import java.util.function.UnaryOperator;
 /// The thread that applies the log only requests a run of [#reportAll], whatever the number of
 /// watches is. Any other thread may call the methods.
 public final class ChangeNotifier {
+  /// Changes that follow each other within this time are reported together. So a busy store does
+  /// not wake a thread for each of them.
+  private static final Duration PAUSE = Duration.ofMillis(1);
+
+  /// The pause after [#UNWATCHED_EVENTS] events in a row that no watch wanted. With the shorter
+  /// one, idle watches would take a tenth of the time of a busy node.
+  private static final Duration LONG_PAUSE = Duration.ofMillis(20);
+
+  private static final int UNWATCHED_EVENTS = 1000;
+
   private final NodeStore store;
   private volatile boolean isWatched;
 
@@ -23,6 +34,9 @@ public final class ChangeNotifier {
   /// All changes up to this revision are reported.
   private long reported;
 
+  /// The number of events since the last one that a watch wanted.
+  private long unwatched;
+
   /// Learns that keys of its range have changed.
   @FunctionalInterface
   public interface Listener {
@@ -32,11 +46,18 @@ public final class ChangeNotifier {
     void changed(long revision);
   }
 
-  /// @param repeated turns a task into a request to run it soon, on a thread for long work. Several
-  ///   requests may lead to a single run
-  public ChangeNotifier(NodeStore store, UnaryOperator<Runnable> repeated) {
+  /// Runs a task on a thread for long work.
+  @FunctionalInterface
+  public interface Repeater {
+    /// Returns a request to run the task soon. Several requests may lead to a single run.
+    ///
+    /// @param pause the least time from the end of a run to the next run
+    Runnable requestFor(Runnable task, Supplier<Duration> pause);
+  }
+
+  public ChangeNotifier(NodeStore store, Repeater repeater) {
     this.store = store;
-    Runnable reports = repeated.apply(this::reportAll);
+    Runnable reports = repeater.requestFor(this::reportAll, this::pause);
     store.onChange(
         () -> {
           if (isWatched) {
@@ -68,8 +89,7 @@ public final class ChangeNotifier {
       long next = reported + 1;
       try {
         List<KeyChange> events = keys.events(next);
-        events.forEach(
-            event -> watched.forEach(event.pair().key(), each -> each.changed(event.revision())));
+        events.forEach(this::report);
         reported = events.isEmpty() ? keys.revision() : events.getLast().revision();
       } catch (StoreException compacted) {
         // Events after `reported` are no longer in the history: a compaction has removed them, or
@@ -79,5 +99,19 @@ public final class ChangeNotifier {
       }
     }
     return reported;
+  }
+
+  private void report(KeyChange event) {
+    unwatched++;
+    watched.forEach(
+        event.pair().key(),
+        listener -> {
+          unwatched = 0;
+          listener.changed(event.revision());
+        });
+  }
+
+  private synchronized Duration pause() {
+    return unwatched < UNWATCHED_EVENTS ? PAUSE : LONG_PAUSE;
   }
 }

@@ -63,7 +63,7 @@ final class WatchedRanges<W> {
   /// Calls `action` with each watch whose range contains the key.
   void forEach(Bytes key, Consumer<? super W> action) {
     forEach(KeyRange.key(key), action);
-    byte[] bytes = key.toArray();
+    byte[] bytes = key.shared();
     for (int length : prefixLengths.headMap(bytes.length, true).keySet()) {
       forEach(KeyRange.prefix(Bytes.wrap(Arrays.copyOf(bytes, length))), action);
     }

@@ -13,22 +13,18 @@ import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.grpc.ReadableRequests;
 import io.raftctl.server.http.Routes;
 import io.raftctl.server.served.PeerAdmin;
+import io.raftctl.server.served.PeerChannels;
 import io.raftctl.server.served.RunningMembers;
 import io.raftctl.server.served.ServedNode;
 import io.raftctl.statemachine.store.KeyValueStore;
 import io.raftctl.transport.grpc.IoThread;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 /// The services of etcd, for the client port. gRPC answers calls of etcd's other services with
 /// `UNIMPLEMENTED`.
 public final class EtcdServices implements AutoCloseable {
-  /// Changes that follow each other within this time are reported together. So a busy store does
-  /// not start a thread for each of them.
-  private static final Duration CHANGES_PAUSE = Duration.ofMillis(1);
-
-  private final LeaderCalls leader;
+  private final PeerChannels channels;
   private final LeaseExpiry expiry;
   private final ServedNode served;
   private final KvService kv;
@@ -51,14 +47,19 @@ public final class EtcdServices implements AutoCloseable {
       EtcdSettings settings,
       String scheme,
       IoThread io) {
-    this.leader = new LeaderCalls(served, io);
+    this.channels = new PeerChannels(io);
+    LeaderCalls leader = new LeaderCalls(served, channels, io);
     ReplicatedStore replicated = new ReplicatedStore(served, store);
     LeaseTimes times = new LeaseTimes();
     Background background = new VirtualThreads(served.node(), io);
     this.expiry = new LeaseExpiry(replicated, times, background);
     this.served = served;
-    this.kv = new KvService(replicated, leader, settings, KvService.REPLY_BYTES_MAX);
-    ChangeNotifier notifier = new ChangeNotifier(replicated, EtcdServices::repeated);
+    this.kv =
+        new KvService(
+            replicated, leader, new PutBatches(channels, io), settings, KvService.REPLY_BYTES_MAX);
+    ChangeNotifier notifier =
+        new ChangeNotifier(
+            replicated, (task, pause) -> new RepeatedTask("changes", task, pause)::request);
     LeaseService leases =
         new LeaseService(replicated, new LeaseRenewal(replicated, times, background), leader);
     this.local = new LocalClient(replicated, kv, leases, notifier);
@@ -83,10 +84,6 @@ public final class EtcdServices implements AutoCloseable {
     requirement.start(io);
     expiry.start();
     AutoCompaction.start(replicated, settings.retention(), io);
-  }
-
-  private static Runnable repeated(Runnable task) {
-    return new RepeatedTask("changes", CHANGES_PAUSE, task)::request;
   }
 
   WatchService watches() {
@@ -118,6 +115,6 @@ public final class EtcdServices implements AutoCloseable {
   @Override
   public void close() {
     expiry.close();
-    leader.close();
+    channels.close();
   }
 }

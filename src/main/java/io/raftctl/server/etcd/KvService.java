@@ -44,13 +44,20 @@ final class KvService extends KVGrpc.KVImplBase {
 
   private final ReplicatedStore store;
   private final LeaderCalls leader;
+  private final PutBatches batches;
   private final EtcdSettings settings;
   private final long replyBytesMax;
 
   /// @param replyBytesMax the limit for the keys in the reply to a read
-  KvService(ReplicatedStore store, LeaderCalls leader, EtcdSettings settings, long replyBytesMax) {
+  KvService(
+      ReplicatedStore store,
+      LeaderCalls leader,
+      PutBatches batches,
+      EtcdSettings settings,
+      long replyBytesMax) {
     this.store = store;
     this.leader = leader;
+    this.batches = batches;
     this.settings = settings;
     this.replyBytesMax = replyBytesMax;
   }
@@ -96,7 +103,7 @@ final class KvService extends KVGrpc.KVImplBase {
             false,
             StoreReplies::put,
             there -> there.put(message)),
-        leader.batched(message),
+        batches.batched(message),
         client);
   }
 

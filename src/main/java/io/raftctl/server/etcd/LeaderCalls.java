@@ -10,8 +10,6 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.node.Answer;
-import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
 import io.raftctl.request.ErrorCode;
@@ -39,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// A call that has certainly had no effect, or that may safely arrive twice, is tried again until
 /// its time has run out. So an election only delays clients. If this node has cut its link to the
 /// leader, a call waits until the link is healed or another node leads.
-final class LeaderCalls implements AutoCloseable {
+final class LeaderCalls {
   /// The time limit of a call, as in etcd. Clients may set a shorter one.
   private static final Duration TIME_MAX = Duration.ofSeconds(7);
 
@@ -51,13 +49,11 @@ final class LeaderCalls implements AutoCloseable {
   private final ServedNode served;
   private final IoThread io;
   private final PeerChannels peers;
-  private final PutBatches batches;
 
-  LeaderCalls(ServedNode served, IoThread io) {
+  LeaderCalls(ServedNode served, PeerChannels peers, IoThread io) {
     this.served = served;
     this.io = io;
-    this.peers = new PeerChannels(io);
-    this.batches = new PutBatches(peers, io);
+    this.peers = peers;
   }
 
   /// A request of a client, and the two ways to answer it.
@@ -96,13 +92,6 @@ final class LeaderCalls implements AutoCloseable {
   interface LeaderReply<A> {
     /// @throws StatusRuntimeException if the leader refuses the request
     A get() throws UnknownHostException, NoAnswerException;
-  }
-
-  /// The way to pass on a put together with others; null if it needs a call of its own.
-  @Nullable Batched<PutResponse> batched(PutRequest put) {
-    return PutBatches.takes(put)
-        ? (leader, deadline, done) -> batches.add(leader, put, deadline, done)
-        : null;
   }
 
   /// Answers a request on this node.
@@ -165,11 +154,6 @@ final class LeaderCalls implements AutoCloseable {
             ofClient == null ? limit : limit.minimum(ofClient),
             PassedOn.isCurrent())
         .run();
-  }
-
-  @Override
-  public void close() {
-    peers.close();
   }
 
   private final class Call<S extends AbstractStub<S>, A> {

@@ -9,6 +9,7 @@ import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutOutcome;
 import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.security.Permissions;
+import io.raftctl.server.etcd.LeaderCalls.Batched;
 import io.raftctl.server.etcd.LeaderCalls.LeaderReply;
 import io.raftctl.server.served.PeerChannels;
 import io.raftctl.server.served.PeerChannels.NoAnswerException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the puts of many clients on to the leader in one call ([RelayService]). A call for each
 /// put would cost both nodes more than the put itself.
@@ -61,20 +63,15 @@ final class PutBatches {
     this.io = io;
   }
 
-  /// Whether the put and its reply are small enough for a batch.
-  static boolean takes(PutRequest request) {
-    return !request.getPrevKv() && request.getSerializedSize() <= PUT_BYTES_MAX;
-  }
-
-  /// Sends the put at most once. Any thread may call.
-  ///
-  /// @param done called on the thread `io`, by the latest deadline of the batch
-  void add(
-      Address leader,
-      PutRequest request,
-      Deadline deadline,
-      Consumer<LeaderReply<PutResponse>> done) {
-    io.execute(() -> add(new Put(leader, request, deadline, done)));
+  /// The way to pass on the put in a batch; null if the put or its reply may be too large for one.
+  /// It sends the put at most once, and answers on the thread `io`, by the latest deadline of the
+  /// batch. Any thread may call.
+  @Nullable Batched<PutResponse> batched(PutRequest request) {
+    if (request.getPrevKv() || request.getSerializedSize() > PUT_BYTES_MAX) {
+      return null;
+    }
+    return (leader, deadline, done) ->
+        io.execute(() -> add(new Put(leader, request, deadline, done)));
   }
 
   private void add(Put put) {

@@ -3,12 +3,13 @@ package io.raftctl.server.etcd;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// Runs a task on a virtual thread after each request, and never twice at the same time. Requests
 /// during a run lead to one more run. Any thread may request; it does not wait.
 final class RepeatedTask {
   private final String name;
-  private final Duration pause;
+  private final Supplier<Duration> pause;
   private final Runnable task;
 
   /// The requests that no finished run has served. A thread exists while there are any.
@@ -16,11 +17,11 @@ final class RepeatedTask {
 
   /// @param name the name of the thread in a thread dump
   RepeatedTask(String name, Runnable task) {
-    this(name, Duration.ZERO, task);
+    this(name, task, () -> Duration.ZERO);
   }
 
   /// @param pause the least time between two runs
-  RepeatedTask(String name, Duration pause, Runnable task) {
+  RepeatedTask(String name, Runnable task, Supplier<Duration> pause) {
     this.name = name;
     this.pause = pause;
     this.task = task;
@@ -36,9 +37,7 @@ final class RepeatedTask {
     int served = requests.get();
     while (served != 0) {
       task.run();
-      if (!pause.isZero()) {
-        LockSupport.parkNanos(pause.toNanos());
-      }
+      LockSupport.parkNanos(pause.get().toNanos());
       served = requests.addAndGet(-served);
     }
   }

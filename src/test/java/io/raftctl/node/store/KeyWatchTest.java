@@ -26,7 +26,18 @@ class KeyWatchTest {
   private static final Bytes KEY = Bytes.of("k");
 
   private final Keys keys = new Keys();
-  private final ChangeNotifier notifier = new ChangeNotifier(keys, task -> task);
+
+  /// The pause that the notifier has asked for after its last run.
+  private Duration pause = Duration.ZERO;
+
+  private final ChangeNotifier notifier =
+      new ChangeNotifier(
+          keys,
+          (task, wanted) ->
+              () -> {
+                task.run();
+                pause = wanted.get();
+              });
   private final List<KeyWatch> due = new ArrayList<>();
 
   private KeyWatch watch(long from) {
@@ -66,6 +77,19 @@ class KeyWatchTest {
     keys.write(1);
     assertThat(due).containsExactly(watch);
     assertThat(read(watch)).containsExactly(2L);
+  }
+
+  @Test
+  void notifierPausesLongerWhileNoWatchWantsTheEvents() throws StoreException {
+    watch(KeyRange.key(Bytes.of("idle")), 2);
+    keys.write(999);
+    assertThat(pause).isEqualTo(Duration.ofMillis(1));
+    keys.write(1);
+    assertThat(pause).isEqualTo(Duration.ofMillis(20));
+
+    watch(keys.now.revision() + 1);
+    keys.write(1);
+    assertThat(pause).isEqualTo(Duration.ofMillis(1));
   }
 
   @Test

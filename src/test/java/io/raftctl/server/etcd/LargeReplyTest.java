@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.server.http.RouteResponse;
+import io.raftctl.server.served.PeerChannels;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.store.keyspace.Bytes;
 import io.raftctl.statemachine.store.keyspace.KeyRange;
@@ -31,7 +32,7 @@ class LargeReplyTest {
           .build();
 
   private OneNode one;
-  private LeaderCalls leader;
+  private PeerChannels peers;
   private LocalClient local;
 
   @BeforeEach
@@ -43,14 +44,16 @@ class LargeReplyTest {
       assertThat(one.store.apply(1, put.getBytes(UTF_8)).ok()).isTrue();
     }
     ReplicatedStore store = new ReplicatedStore(one.served, one.store);
-    leader = new LeaderCalls(one.served, one.io);
-    KvService kv = new KvService(store, leader, EtcdSettings.DEFAULT, 1 << 20);
+    peers = new PeerChannels(one.io);
+    LeaderCalls leader = new LeaderCalls(one.served, peers, one.io);
+    KvService kv =
+        new KvService(store, leader, new PutBatches(peers, one.io), EtcdSettings.DEFAULT, 1 << 20);
     local = new LocalClient(store, kv, null, null);
   }
 
   @AfterEach
   void stop() {
-    leader.close();
+    peers.close();
     one.close();
   }
 
