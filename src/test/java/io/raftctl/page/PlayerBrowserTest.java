@@ -91,9 +91,7 @@ class PlayerBrowserTest {
 
   @Test
   void screenReaderGetsTheChosenNodeOnceWhileThePagePlays() {
-    playWithATimeout();
-    browser.press("1");
-    browser.awaitText("#card", "Node 1: leader in term 2");
+    playAndChooseTheNode();
     String spoken = "return document.querySelector('#spoken[role=status]').textContent";
     Object first = browser.run(spoken);
     assertThat(first).asString().startsWith("Node 1: leader in term 2. ");
@@ -103,9 +101,7 @@ class PlayerBrowserTest {
 
   @Test
   void eventOnTheCardKeepsTheFocusWhileATimeoutRuns() {
-    playWithATimeout();
-    browser.press("1");
-    browser.awaitText("#card", "Node 1: leader in term 2");
+    playAndChooseTheNode();
     browser.run("document.querySelector('#card button').focus()");
     awaitCountdown();
     assertThat(browser.run("return document.activeElement.tagName")).isEqualTo("BUTTON");
@@ -113,9 +109,7 @@ class PlayerBrowserTest {
 
   @Test
   void focusedTimelineKeepsItsValueWhileThePagePlays() {
-    playWithATimeout();
-    browser.press("1");
-    browser.awaitText("#card", "Node 1: leader in term 2");
+    playAndChooseTheNode();
     String value = "return byId('line').getAttribute('aria-valuetext')";
     Object first = browser.run("byId('line').focus();" + value);
     awaitCountdown();
@@ -140,6 +134,12 @@ class PlayerBrowserTest {
         run.add({at: 9e7, node: '1', now: {commit: 1}});
         Object.assign(player, {time: 2e6, rate: 1, playing: true});
         """);
+  }
+
+  private void playAndChooseTheNode() {
+    playWithATimeout();
+    browser.press("1");
+    browser.awaitText("#card", "Node 1: leader in term 2");
   }
 
   private static void awaitCountdown() {
