@@ -26,6 +26,8 @@
     <unit.skip>${skipTests}</unit.skip>
     <!-- true with -Dtest=NAME, so that only that test runs. -->
     <simulation.skip>${unit.skip}</simulation.skip>
+    <!-- These tests compute and never wait. They run in one process, which has the compiler C2. -->
+    <simulation.tests>SimulationTest,NamedFaultsTest,SimulateCommandTest,ShrinkTest,ActionReaderTest,ScriptTest,SeedScriptTest,EventsTest</simulation.tests>
     <contracts.phase>initialize</contracts.phase>
     <generated>${project.build.directory}/generated-sources</generated>
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>
@@ -305,10 +307,10 @@
               </includes>
               <excludes>
                 <exclude>**/*EndToEndTest.java</exclude>
-                <exclude>**/SimulationTest.java</exclude>
+                <exclude>${simulation.tests}</exclude>
               </excludes>
-              <!-- One process more than the two processors of CI, because some tests wait. -->
-              <forkCount>3</forkCount>
+              <!-- Two processes for each of CI's two processors, because these tests wait half of the time. -->
+              <forkCount>4</forkCount>
               <skipTests>${unit.skip}</skipTests>
             </configuration>
           </execution>
@@ -320,8 +322,14 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <test>SimulationTest</test>
+              <test>${simulation.tests}</test>
               <argLine>-Xshare:auto -XX:+UseParallelGC --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US</argLine>
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled=true
+                  junit.jupiter.execution.parallel.mode.default=concurrent
+                </configurationParameters>
+              </properties>
               <skipTests>${simulation.skip}</skipTests>
             </configuration>
           </execution>

@@ -103,6 +103,7 @@ class ExecEndToEndTest {
   }
 
   @Test
+  @LongRun
   void differentRepliesAreReported() throws Exception {
     shell.assertOk("5\n", "submit", "5");
     String leader = shell.awaitLeader();

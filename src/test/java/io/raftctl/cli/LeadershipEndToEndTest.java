@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ class LeadershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void failedTransferKeepsTheLeader() throws Exception {
     nodes.getLast().destroyForcibly().waitFor();
     ProcessRun run = shell.run("leader", "transfer", "3", "--timeout", "3s");

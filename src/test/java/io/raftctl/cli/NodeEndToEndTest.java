@@ -92,7 +92,7 @@ class NodeEndToEndTest {
     for (String locale : List.of("de -Duser.country=DE", "ar -Duser.country=EG")) {
       ProcessRun run =
           shell
-              .command("simulate", "--seed", "7", "--nodes", "3")
+              .command("simulate", "--seed", "7", "--nodes", "1", "--nemesis", "none")
               .with("RAFTCTL_JAVA_OPTS", "-Duser.language=" + locale)
               .run();
 

@@ -169,6 +169,7 @@ class MembershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void killedJoiningNodeContinuesAfterItsRestart() throws Exception {
     for (int write = 0; write < 20; write++) {
       assertOk("put", "k" + write, "v");

@@ -160,6 +160,7 @@ class GrowingClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void removedMemberLeavesTheLocalCluster() throws Exception {
     ProcessRun story =
         raftctl.script(

@@ -65,6 +65,7 @@ class LocalClusterEndToEndTest {
 
   /// The environment may have settings for another node.
   @Test
+  @LongRun
   void nodesIgnoreVariablesForOtherNodes() throws Exception {
     ProcessRun run =
         raftctl
@@ -150,6 +151,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void nodesThatAreDownCanBePartitioned() throws Exception {
     ProcessRun story =
         raftctl.script(

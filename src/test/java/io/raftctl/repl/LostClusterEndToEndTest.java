@@ -59,6 +59,7 @@ class LostClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void movedDirectoryMayReturn() throws Exception {
     Path place = raftctl.directory("lost");
     Files.move(place, folder.resolve("away"));
@@ -104,6 +105,7 @@ class LostClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void renamedClusterStopsByItsNewNameWithoutItsDirectory() throws Exception {
     assertStops("lost");
     Files.move(raftctl.directory("lost"), raftctl.directory("found"));

@@ -132,6 +132,7 @@ class WithClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void failedCommandKeepsTheDataOnRequest() throws Exception {
     ProcessRun fine = order("-n", "1", "--keep-on-failure", "--", "true").run();
     assertThat(fine).isEqualTo(new ProcessRun(0, "", ""));
