@@ -68,7 +68,7 @@ public final class ClusterClient {
     if (bytes > CommandSize.BYTES_MAX) {
       return new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge());
     }
-    Retries retries = new Retries(endpoints, timeout);
+    Retries retries = new Retries(endpoints, timeout, bytes);
     for (int renewals = 0; ; renewals++) {
       ClientSession mine = session;
       RequestId id = mine.next();
@@ -294,7 +294,7 @@ public final class ClusterClient {
   }
 
   private Retries retries() {
-    return new Retries(endpoints, timeout);
+    return new Retries(endpoints, timeout, 0);
   }
 
   /// Adds to a failure that the change may have been made, if that is possible.

@@ -2,6 +2,7 @@ package io.raftctl.client;
 
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
+import io.raftctl.request.CommandSize;
 import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.Set;
@@ -27,6 +28,9 @@ final class Retries {
   /// that a slow cluster is not flooded with requests.
   private static final Duration TRY_MIN = Duration.ofSeconds(2);
 
+  /// The time limit of the first try of a [large][CommandSize#SMALL_BYTES_MAX] command.
+  private static final Duration LARGE_TRY_MIN = Duration.ofSeconds(8);
+
   /// If no more time than this is left, one attempt gets all of it.
   private static final Duration LAST_TRY = Duration.ofMillis(500);
 
@@ -40,10 +44,14 @@ final class Retries {
   private final LeaderFinder leaders;
   private final Duration timeout;
   private final Deadline deadline;
+  private final boolean isLarge;
   private Duration pause = PAUSE_MIN;
-  private Duration tryMax = TRY_MIN;
+  private Duration tryMax;
 
-  Retries(Endpoints endpoints, Duration timeout) {
+  /// @param commandBytes the size of the command that the call sends; 0 if it sends none
+  Retries(Endpoints endpoints, Duration timeout, int commandBytes) {
+    this.isLarge = commandBytes > CommandSize.SMALL_BYTES_MAX;
+    this.tryMax = isLarge ? LARGE_TRY_MIN : TRY_MIN;
     this.endpoints = endpoints;
     this.leaders = new LeaderFinder(endpoints);
     this.timeout = timeout;
@@ -174,14 +182,12 @@ final class Retries {
     return call.to(new HttpNodeClient(endpoint, deadline), found.commitIndex(), end);
   }
 
-  /// The time limit of the next try: at most half of the time that is left, unless that is little.
+  /// The time limit of the next try: at most half of the time that is left, unless that is little
+  /// or the command is large.
   private Duration share() {
     Duration left = deadline.remaining();
-    Duration half = left.dividedBy(2);
-    if (left.compareTo(LAST_TRY) <= 0) {
-      return left;
-    }
-    return half.compareTo(tryMax) < 0 ? half : tryMax;
+    Duration share = isLarge || left.compareTo(LAST_TRY) <= 0 ? left : left.dividedBy(2);
+    return share.compareTo(tryMax) < 0 ? share : tryMax;
   }
 
   /// Waits a little. The pause doubles each time, up to a limit.

@@ -76,6 +76,21 @@ class FarClusterTest {
     }
   }
 
+  /// A second try would need a new connection, which is as slow as the first one.
+  @Test
+  void largeCommandHasTheWholeTimeForItsFirstTry() throws Exception {
+    try (ScriptedNode leader =
+        ScriptedNode.leader(
+            _ -> {
+              LockSupport.parkNanos(Duration.ofMillis(2_500).toNanos());
+              return done("OK");
+            })) {
+      assertThat(client(leader).submit("put k " + "x".repeat(100_000)))
+          .isInstanceOf(Outcome.Done.class);
+      assertThat(leader.count("POST /v1/submit")).isEqualTo(1);
+    }
+  }
+
   @Test
   void nodeIsFoundByItsOwnStatus() throws Exception {
     Reply members =

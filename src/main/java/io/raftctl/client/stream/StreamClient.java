@@ -60,7 +60,6 @@ public final class StreamClient implements AutoCloseable {
   public static final int PENDING_MAX = 1 << 16;
 
   private static final int BATCH_MAX = 512;
-  private static final int BATCH_BYTES_MAX = 1 << 20;
   private static final long SWEEP_MILLIS = 20;
   private static final long PAUSE_MILLIS_MIN = 20;
   private static final int PAUSE_DOUBLED_MAX = 2;
@@ -273,7 +272,8 @@ public final class StreamClient implements AutoCloseable {
     while (ready.isReady()) {
       long settledBelow = inFlight.settledBelow();
       boolean first = inFlight.isSettled();
-      List<InFlight.Sending> sendings = inFlight.take(BATCH_MAX, BATCH_BYTES_MAX);
+      // A node answers only whole batches. Small ones show early that a distant node works.
+      List<InFlight.Sending> sendings = inFlight.take(BATCH_MAX, CommandSize.SMALL_BYTES_MAX);
       if (sendings.isEmpty()) {
         return;
       }
@@ -283,6 +283,7 @@ public final class StreamClient implements AutoCloseable {
       }
       CommandBatch.Builder batch = CommandBatch.newBuilder();
       for (InFlight.Sending sending : sendings) {
+        timeouts.sends(sending.request().command().length);
         batch.addRequests(encode(sending, now, ready.setUpNanos()).setSettledBelow(settledBelow));
       }
       ready.send(batch.build());
@@ -423,7 +424,7 @@ public final class StreamClient implements AutoCloseable {
       pump();
       return;
     }
-    timeouts.restart(System.nanoTime());
+    timeouts.connects(System.nanoTime());
     reason = address.getHostString() + ":" + address.getPort() + " did not answer in time";
     connection = new StreamConnection(address, loop, listener);
     connection.open();

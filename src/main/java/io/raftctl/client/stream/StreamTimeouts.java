@@ -1,5 +1,6 @@
 package io.raftctl.client.stream;
 
+import io.raftctl.request.CommandSize;
 import java.time.Duration;
 
 /// The time that a node may take to connect or to answer before another one is asked.
@@ -14,6 +15,9 @@ final class StreamTimeouts {
   private long startNanos;
   private int silences;
 
+  /// Whether no command was done over the present connection.
+  private boolean isNew;
+
   /// @param timeout the time limit of a request; at first, a node may take half of it, but at most
   ///   [#FIRST_MAX]
   StreamTimeouts(Duration timeout) {
@@ -25,8 +29,22 @@ final class StreamTimeouts {
     startNanos = nowNanos;
   }
 
+  /// Restarts the time limit for a new connection.
+  void connects(long nowNanos) {
+    restart(nowNanos);
+    isNew = true;
+  }
+
+  /// Gives a large command twice the usual time on a new connection.
+  void sends(int commandBytes) {
+    if (isNew && commandBytes > CommandSize.SMALL_BYTES_MAX) {
+      silences = Math.max(silences, 1);
+    }
+  }
+
   /// Resets the time limit after a success.
   void reset() {
+    isNew = false;
     silences = 0;
   }
 

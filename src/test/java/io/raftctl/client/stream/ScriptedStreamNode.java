@@ -42,6 +42,7 @@ public final class ScriptedStreamNode implements AutoCloseable {
   public record Received(int stream, long session, long sequence, long since, long after) {}
 
   private final List<Received> received = new CopyOnWriteArrayList<>();
+  private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private final AtomicInteger streams = new AtomicInteger();
   private final Function<Received, Answer> script;
   private final Server server;
@@ -81,6 +82,11 @@ public final class ScriptedStreamNode implements AutoCloseable {
     return List.copyOf(received);
   }
 
+  /// The number of requests in each received batch.
+  List<Integer> batchSizes() {
+    return List.copyOf(batchSizes);
+  }
+
   @Override
   public void close() throws IOException {
     server.shutdownNow();
@@ -94,6 +100,7 @@ public final class ScriptedStreamNode implements AutoCloseable {
       return new StreamObserver<>() {
         @Override
         public void onNext(CommandBatch batch) {
+          batchSizes.add(batch.getRequestsCount());
           batch.getRequestsList().forEach(request -> answer(stream, request, outcomes));
         }
 

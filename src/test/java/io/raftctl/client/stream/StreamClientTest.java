@@ -40,6 +40,19 @@ class StreamClientTest {
     }
   }
 
+  /// On a new connection to a distant node, a large batch would take so long that the client leaves
+  /// the node as silent.
+  @Test
+  void batchesAreSmall() throws IOException {
+    try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.DONE);
+        StreamClient client = client(node.endpoint(), TIMEOUT)) {
+      List<Outcome> outcomes = outcomes(submit(client, 64, new byte[10_000]));
+
+      assertThat(outcomes).allMatch(Outcome.Done.class::isInstance);
+      assertThat(node.batchSizes()).isNotEmpty().allMatch(commands -> commands <= 3);
+    }
+  }
+
   /// The second request and all later ones are refused, as by a deposed leader.
   @Test
   void refusedRequestsAreRepeatedInOrder() throws IOException {
@@ -338,11 +351,16 @@ class StreamClientTest {
   }
 
   private static List<CompletableFuture<Outcome>> submit(StreamClient client, int count) {
+    return submit(client, count, "x".getBytes(UTF_8));
+  }
+
+  private static List<CompletableFuture<Outcome>> submit(
+      StreamClient client, int count, byte[] command) {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       outcomes.add(outcome);
-      client.submit("x".getBytes(UTF_8), outcome::complete);
+      client.submit(command, outcome::complete);
     }
     return outcomes;
   }

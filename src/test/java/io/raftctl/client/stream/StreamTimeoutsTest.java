@@ -1,0 +1,39 @@
+package io.raftctl.client.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/// A request may take 4 seconds, so a node usually has 2 for an answer.
+class StreamTimeoutsTest {
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+  private final StreamTimeouts timeouts = new StreamTimeouts(Duration.ofSeconds(4));
+
+  @Test
+  void smallCommandHasTheUsualTime() {
+    timeouts.connects(0);
+    timeouts.sends(20_000);
+
+    assertThat(timeouts.isOver(2 * SECOND)).isTrue();
+  }
+
+  @Test
+  void largeCommandHasTwiceTheTimeOnANewConnection() {
+    timeouts.connects(0);
+    timeouts.sends(100_000);
+
+    assertThat(timeouts.isOver(3 * SECOND)).isFalse();
+    assertThat(timeouts.isOver(4 * SECOND)).isTrue();
+  }
+
+  @Test
+  void largeCommandHasTheUsualTimeAfterASuccess() {
+    timeouts.connects(0);
+    timeouts.reset();
+    timeouts.sends(100_000);
+
+    assertThat(timeouts.isOver(2 * SECOND)).isTrue();
+  }
+}
