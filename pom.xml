@@ -166,8 +166,12 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <!-- With the checks, the compiler runs long enough for C2, if that inlines little. -->
+                <arg>-J-XX:InlineSmallCode=600</arg>
+                <arg>-J-XX:FreqInlineSize=100</arg>
+                <arg>-J-XX:MaxInlineLevel=6</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms1g</arg>
                 <arg>-J-Xmn500m</arg>
                 <!-- No warnings about class files of libraries that name missing annotations. -->
                 <arg>-Xlint:all,-classfile</arg>
@@ -268,6 +272,7 @@
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>
+                    <argument>-XX:+UseParallelGC</argument>
                     <argument>-cp</argument>
                     <argument>${project.build.directory}/tools/google-java-format.jar</argument>
                     <argument>${project.basedir}/src/build/Format.java</argument>

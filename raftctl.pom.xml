@@ -27,7 +27,7 @@
     <!-- true with -Dtest=NAME, so that only that test runs. -->
     <simulation.skip>${unit.skip}</simulation.skip>
     <!-- These tests compute and never wait. They run in one process, which has the compiler C2. -->
-    <simulation.tests>SimulationTest,NamedFaultsTest,SimulateCommandTest,ShrinkTest,ActionReaderTest,ScriptTest,SeedScriptTest,EventsTest</simulation.tests>
+    <simulation.tests>SimulationTest,NamedFaultsTest,SimulateCommandTest,ShrinkTest,ActionReaderTest,ScriptTest,SeedScriptTest,EventsTest,CheckerTest,RotTest,CrashTest,RepairTableTest</simulation.tests>
     <contracts.phase>initialize</contracts.phase>
     <generated>${project.build.directory}/generated-sources</generated>
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>
@@ -327,7 +327,7 @@
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled=true
-                  junit.jupiter.execution.parallel.mode.default=concurrent
+                  junit.jupiter.execution.parallel.mode.classes.default=concurrent
                 </configurationParameters>
               </properties>
               <skipTests>${simulation.skip}</skipTests>

@@ -54,6 +54,7 @@ class BenchEndToEndTest {
   }
 
   @Test
+  @LongRun
   void textIsATable() throws Exception {
     ProcessRun run = raftctl("-n", "1", "--clients", "2", "--warmup", "100ms", "--time", "1s");
     assertThat(run.err()).isEmpty();

@@ -26,6 +26,7 @@ class ImpostorEndToEndTest {
   }
 
   @Test
+  @LongRun
   void leaderSurvivesAnEmptyNodeWithItsId() throws Exception {
     begin();
     for (int id = 1; id <= 3; id++) {

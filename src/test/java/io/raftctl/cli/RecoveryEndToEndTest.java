@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
@@ -267,6 +268,7 @@ class RecoveryEndToEndTest {
   /// Options such as `--file` write requests that only a store with revisions understands. The
   /// store has revisions from a configuration of the old cluster on.
   @Test
+  @LongRun
   void newClustersKeepRequestsThatNeedRevisions() throws Exception {
     String endpoint = addresses.get(3);
     shell.run("recover", "--from", "d/1", "--as", "7", "--data-dir", "one", "--cluster", "one");

@@ -103,6 +103,7 @@ class GrowingClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void refusedChangesOfMembersHaveNoEffect() throws Exception {
     ProcessRun run =
         raftctl.script(

@@ -185,6 +185,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void clustersNeedDifferentNames() throws Exception {
     try (InteractiveProcess one = InteractiveProcess.onPipes(raftctl, "local-cluster", "-n", "1")) {
       one.type("wait leader\n");

@@ -73,6 +73,7 @@ class LostClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void renamedDirectoryKeepsItsData() throws Exception {
     raftctl.script("put k v\n", "local-cluster", "attach").assertExit(0);
     Files.move(raftctl.directory("lost"), raftctl.directory("found"));

@@ -259,6 +259,7 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
+  @LongRun
   void joinedNodeCanBlockAndBeBlocked() throws Exception {
     start(1, "--peers", peer(1));
     Await.until("there is a leader", () -> leader(1) > 0);
