@@ -28,9 +28,6 @@ final class Retries {
   /// that a slow cluster is not flooded with requests.
   private static final Duration TRY_MIN = Duration.ofSeconds(2);
 
-  /// The time limit of the first try of a [large][CommandSize#SMALL_BYTES_MAX] command.
-  private static final Duration LARGE_TRY_MIN = Duration.ofSeconds(8);
-
   /// If no more time than this is left, one attempt gets all of it.
   private static final Duration LAST_TRY = Duration.ofMillis(500);
 
@@ -44,14 +41,13 @@ final class Retries {
   private final LeaderFinder leaders;
   private final Duration timeout;
   private final Deadline deadline;
-  private final boolean isLarge;
+  private final int commandBytes;
   private Duration pause = PAUSE_MIN;
-  private Duration tryMax;
+  private Duration tryMax = TRY_MIN;
 
   /// @param commandBytes the size of the command that the call sends; 0 if it sends none
   Retries(Endpoints endpoints, Duration timeout, int commandBytes) {
-    this.isLarge = commandBytes > CommandSize.SMALL_BYTES_MAX;
-    this.tryMax = isLarge ? LARGE_TRY_MIN : TRY_MIN;
+    this.commandBytes = commandBytes;
     this.endpoints = endpoints;
     this.leaders = new LeaderFinder(endpoints);
     this.timeout = timeout;
@@ -91,10 +87,13 @@ final class Retries {
       throws ClusterException {
     Problem doubt = null;
     boolean hinted = false;
+    Duration beforeSearch = deadline.remaining();
     LeaderSearch.Found found = leaders.find(null, deadline);
+    Duration slowStart =
+        CommandSize.slowStart(commandBytes, beforeSearch.minus(deadline.remaining()));
     while (true) {
       Duration before = deadline.remaining();
-      Deadline end = deadline.atMost(share());
+      Deadline end = deadline.atMost(share().plus(slowStart));
       Problem last;
       Endpoint leader = null;
       boolean isUnknown = false;
@@ -182,11 +181,10 @@ final class Retries {
     return call.to(new HttpNodeClient(endpoint, deadline), found.commitIndex(), end);
   }
 
-  /// The time limit of the next try: at most half of the time that is left, unless that is little
-  /// or the command is large.
+  /// The time limit of the next try: at most half of the time that is left, unless that is little.
   private Duration share() {
     Duration left = deadline.remaining();
-    Duration share = isLarge || left.compareTo(LAST_TRY) <= 0 ? left : left.dividedBy(2);
+    Duration share = left.compareTo(LAST_TRY) <= 0 ? left : left.dividedBy(2);
     return share.compareTo(tryMax) < 0 ? share : tryMax;
   }
 

@@ -12,6 +12,7 @@ import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -78,16 +79,32 @@ class FarClusterTest {
 
   /// A second try would need a new connection, which is as slow as the first one.
   @Test
-  void largeCommandHasTheWholeTimeForItsFirstTry() throws Exception {
+  void largeCommandHasMoreTimeForItsFirstTry() throws Exception {
     try (ScriptedNode leader =
-        ScriptedNode.leader(
-            _ -> {
-              LockSupport.parkNanos(Duration.ofMillis(2_500).toNanos());
+        far(
+            request -> {
+              if (request.target().equals("GET /v1/status")) {
+                return status("1", "leader", 1, "1");
+              }
+              LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
               return done("OK");
             })) {
-      assertThat(client(leader).submit("put k " + "x".repeat(100_000)))
+      assertThat(client(leader).submit("put k " + "x".repeat(700_000)))
           .isInstanceOf(Outcome.Done.class);
       assertThat(leader.count("POST /v1/submit")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void largeCommandIsRepeatedWithinTheDefaultTimeoutIfTheLeaderIsSilent() throws Exception {
+    AtomicInteger tries = new AtomicInteger();
+    try (ScriptedNode leader =
+        ScriptedNode.leader(_ -> tries.incrementAndGet() == 1 ? new Reply.Silence() : done("OK"))) {
+      Endpoints endpoints = new Endpoints(List.of(leader.endpoint()), "the test");
+      ClusterClient client =
+          new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
+
+      assertThat(client.submit("put k " + "x".repeat(40_000))).isInstanceOf(Outcome.Done.class);
     }
   }
 

@@ -283,7 +283,7 @@ public final class StreamClient implements AutoCloseable {
       }
       CommandBatch.Builder batch = CommandBatch.newBuilder();
       for (InFlight.Sending sending : sendings) {
-        timeouts.sends(sending.request().command().length);
+        timeouts.sends(sending.request().command().length, ready.setUpNanos());
         batch.addRequests(encode(sending, now, ready.setUpNanos()).setSettledBelow(settledBelow));
       }
       ready.send(batch.build());

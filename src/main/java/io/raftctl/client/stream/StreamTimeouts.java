@@ -18,6 +18,9 @@ final class StreamTimeouts {
   /// Whether no command was done over the present connection.
   private boolean isNew;
 
+  /// The additional time for the largest command on a new connection.
+  private long slowStartNanos;
+
   /// @param timeout the time limit of a request; at first, a node may take half of it, but at most
   ///   [#FIRST_MAX]
   StreamTimeouts(Duration timeout) {
@@ -33,24 +36,30 @@ final class StreamTimeouts {
   void connects(long nowNanos) {
     restart(nowNanos);
     isNew = true;
+    slowStartNanos = 0;
   }
 
-  /// Gives a large command twice the usual time on a new connection.
-  void sends(int commandBytes) {
-    if (isNew && commandBytes > CommandSize.SMALL_BYTES_MAX) {
-      silences = Math.max(silences, 1);
+  /// Gives a large command more time on a new connection.
+  ///
+  /// @param setUpNanos how long it took to connect
+  void sends(int commandBytes, long setUpNanos) {
+    if (isNew) {
+      Duration more = CommandSize.slowStart(commandBytes, Duration.ofNanos(setUpNanos));
+      slowStartNanos = Math.max(slowStartNanos, more.toNanos());
     }
   }
 
   /// Resets the time limit after a success.
   void reset() {
     isNew = false;
+    slowStartNanos = 0;
     silences = 0;
   }
 
   /// Whether the node has been silent for too long. If so, the next node gets more time.
   boolean isOver(long nowNanos) {
-    boolean over = nowNanos - startNanos >= nanos << Math.min(silences, DOUBLED_MAX);
+    boolean over =
+        nowNanos - startNanos - slowStartNanos >= nanos << Math.min(silences, DOUBLED_MAX);
     silences += over ? 1 : 0;
     return over;
   }

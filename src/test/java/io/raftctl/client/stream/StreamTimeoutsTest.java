@@ -14,25 +14,25 @@ class StreamTimeoutsTest {
   @Test
   void smallCommandHasTheUsualTime() {
     timeouts.connects(0);
-    timeouts.sends(20_000);
+    timeouts.sends(20_000, SECOND / 2);
 
     assertThat(timeouts.isOver(2 * SECOND)).isTrue();
   }
 
   @Test
-  void largeCommandHasTwiceTheTimeOnANewConnection() {
+  void largeCommandHasMoreTimeOnANewConnection() {
     timeouts.connects(0);
-    timeouts.sends(100_000);
+    timeouts.sends(100_000, SECOND / 2);
 
-    assertThat(timeouts.isOver(3 * SECOND)).isFalse();
-    assertThat(timeouts.isOver(4 * SECOND)).isTrue();
+    assertThat(timeouts.isOver(3 * SECOND - 1)).isFalse();
+    assertThat(timeouts.isOver(3 * SECOND)).isTrue();
   }
 
   @Test
   void largeCommandHasTheUsualTimeAfterASuccess() {
     timeouts.connects(0);
     timeouts.reset();
-    timeouts.sends(100_000);
+    timeouts.sends(100_000, SECOND / 2);
 
     assertThat(timeouts.isOver(2 * SECOND)).isTrue();
   }
