@@ -36,7 +36,7 @@ final class SimulatedStore implements NodeStore, Background {
     this.node = node;
     this.run = run;
     this.machine = machine;
-    this.notifier = new ChangeNotifier(this, (task, _) -> repeated(task));
+    this.notifier = new ChangeNotifier(this, this, (task, _) -> repeated(task));
     this.renewal = new LeaseRenewal(this, times, this);
   }
 

@@ -80,7 +80,7 @@ final class SimulatedWatch {
     KeySpace now = store.keysOrNone();
     StoreHistory history = clients.history();
     try {
-      KeyWatch.Batch batch = due.read(() -> now, KeyWatch.REPLY_BYTES_MIN);
+      KeyWatch.Batch batch = due.read(store.notifier()::keysFor, KeyWatch.REPLY_BYTES_MIN);
       if (batch.events().isEmpty()) {
         history.checkEvents(next, now.revision(), keys, List.of());
       } else {

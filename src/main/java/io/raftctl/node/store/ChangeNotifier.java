@@ -25,6 +25,7 @@ public final class ChangeNotifier {
   private static final int UNWATCHED_EVENTS = 1000;
 
   private final NodeStore store;
+  private final CompactedHistories histories;
   private volatile boolean isWatched;
 
   // The fields below are guarded by this object.
@@ -55,11 +56,13 @@ public final class ChangeNotifier {
     Runnable requestFor(Runnable task, Supplier<Duration> pause);
   }
 
-  public ChangeNotifier(NodeStore store, Repeater repeater) {
+  public ChangeNotifier(NodeStore store, Background background, Repeater repeater) {
     this.store = store;
+    this.histories = new CompactedHistories(store, background);
     Runnable reports = repeater.requestFor(this::reportAll, this::pause);
     store.onChange(
         () -> {
+          histories.changed(isWatched);
           if (isWatched) {
             reports.run();
           }
@@ -80,13 +83,20 @@ public final class ChangeNotifier {
     isWatched = !watched.isEmpty();
   }
 
+  /// The keys in which a watch finds the events of a revision. They are the newest ones, unless a
+  /// compaction has just removed these events.
+  public KeySpace keysFor(long revision) {
+    return histories.keysFor(revision);
+  }
+
   /// Reports the changes that this node has applied.
   ///
   /// @return the revision up to which all changes are reported
   public synchronized long reportAll() {
-    KeySpace keys = store.keysOrNone();
-    while (reported < keys.revision()) {
+    long newest = store.keysOrNone().revision();
+    while (reported < newest) {
       long next = reported + 1;
+      KeySpace keys = keysFor(next);
       try {
         List<KeyChange> events = keys.events(next);
         events.forEach(this::report);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 
 /// A watch, with its position in the history.
 ///
@@ -22,6 +22,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
 
   /// A watch that is more than this many revisions behind gets several revisions in each reply.
   private static final long LATE_REVISIONS = 1000;
+
+  private static final long NEWEST = Long.MAX_VALUE;
 
   private final long id;
   private final KeyRange keys;
@@ -36,6 +38,10 @@ public final class KeyWatch implements ChangeNotifier.Listener {
 
   /// Up to this revision, a reply contains several revisions. Later ones get their own replies.
   private long historyEnd;
+
+  /// Whether the watch has read the history. One that begins after a compaction must not see the
+  /// compacted events.
+  private boolean hasRead;
 
   /// @param next the first revision to report
   /// @param now the newest revision
@@ -80,14 +86,21 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// The next events. If there are any, the watch is due again at once; otherwise after the next
   /// change.
   ///
-  /// @param store returns the newest keys. It is called only after `firstChange` is reset. A change
-  ///   from then on makes the watch due again, so none is missed
+  /// @param keysFor as [ChangeNotifier#keysFor]. It is called only after `firstChange` is reset. A
+  ///   change from then on makes the watch due again, so none is missed
   /// @param bytesMax a reply that is larger gets no further revision. Each slow client occupies
   ///   about this much memory
   /// @throws StoreException if the next revision was compacted, and may have events of these keys
-  public Batch read(Supplier<KeySpace> store, long bytesMax) throws StoreException {
+  public Batch read(LongFunction<KeySpace> keysFor, long bytesMax) throws StoreException {
     next = Math.max(next, firstChange.getAndSet(0));
-    Batch batch = readNext(store.get(), bytesMax);
+    Batch batch;
+    long from;
+    do {
+      from = next;
+      batch = readNext(keysFor.apply(hasRead ? from : NEWEST), bytesMax);
+      hasRead = true;
+      // The keys from before a compaction lack the later events.
+    } while (batch.events.isEmpty() && from < keysFor.apply(NEWEST).watchableRevision());
     if (!batch.events.isEmpty() && firstChange.getAndSet(next) == 0) {
       due.accept(this);
     }

@@ -59,7 +59,9 @@ public final class EtcdServices implements AutoCloseable {
             replicated, leader, new PutBatches(channels, io), settings, KvService.REPLY_BYTES_MAX);
     ChangeNotifier notifier =
         new ChangeNotifier(
-            replicated, (task, pause) -> new RepeatedTask("changes", task, pause)::request);
+            replicated,
+            background,
+            (task, pause) -> new RepeatedTask("changes", task, pause)::request);
     LeaseService leases =
         new LeaseService(replicated, new LeaseRenewal(replicated, times, background), leader);
     this.local = new LocalClient(replicated, kv, leases, notifier);

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 
 /// Reads the events of some keys, for one thread of this node.
 final class KeyEventReader implements AutoCloseable {
-  private final ReplicatedStore store;
   private final ChangeNotifier notifier;
   private final KeyWatch watch;
 
@@ -21,8 +20,7 @@ final class KeyEventReader implements AutoCloseable {
   private final Semaphore due = new Semaphore(0);
 
   /// @param from the first revision to read
-  KeyEventReader(ReplicatedStore store, ChangeNotifier notifier, KeyRange keys, long from) {
-    this.store = store;
+  KeyEventReader(ChangeNotifier notifier, KeyRange keys, long from) {
     this.notifier = notifier;
     this.watch = new KeyWatch(0, keys, WatchOptions.EVENTS, from, from - 1, _ -> due.release());
     notifier.add(keys, watch);
@@ -47,7 +45,7 @@ final class KeyEventReader implements AutoCloseable {
   List<KeyChange> next(Duration max) throws InterruptedException, StoreException {
     long end = System.nanoTime() + max.toNanos();
     while (due.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-      List<KeyChange> events = watch.read(store::keysOrNone, KeyWatch.REPLY_BYTES_MIN).events();
+      List<KeyChange> events = watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN).events();
       if (!events.isEmpty()) {
         return events;
       }

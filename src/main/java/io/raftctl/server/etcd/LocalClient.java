@@ -114,7 +114,7 @@ final class LocalClient {
   /// Reads the events of some keys from a revision on. The caller must close the reader.
   KeyEventReader events(ByteString key, ByteString end, long from) {
     KeyRange keys = StoreRequests.keys(key, end);
-    return new KeyEventReader(store, notifier, keys, from);
+    return new KeyEventReader(notifier, keys, from);
   }
 
   /// @throws StatusRuntimeException if the service answers with an error

@@ -353,7 +353,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   private void sendEvents(KeyWatch watch) {
     try {
-      KeyWatch.Batch batch = watch.read(store::keysOrNone, replyBytesMax.getAsLong());
+      KeyWatch.Batch batch = watch.read(notifier::keysFor, replyBytesMax.getAsLong());
       if (!batch.events().isEmpty()) {
         CallAccess.checkAgain();
         active.add(watch.id());

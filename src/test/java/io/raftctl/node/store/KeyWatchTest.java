@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,13 +30,19 @@ class KeyWatchTest {
   /// The pause that the notifier has asked for after its last run.
   private Duration pause = Duration.ZERO;
 
+  /// Whether the notifier is in a pause, so that only `reportAll` reports changes.
+  private boolean pauses;
+
   private final ChangeNotifier notifier =
       new ChangeNotifier(
           keys,
+          keys,
           (task, wanted) ->
               () -> {
-                task.run();
-                pause = wanted.get();
+                if (!pauses) {
+                  task.run();
+                  pause = wanted.get();
+                }
               });
   private final List<KeyWatch> due = new ArrayList<>();
 
@@ -53,10 +59,10 @@ class KeyWatchTest {
   }
 
   private List<Long> read(KeyWatch watch) throws StoreException {
-    return read(watch, () -> keys.now);
+    return read(watch, notifier::keysFor);
   }
 
-  private List<Long> read(KeyWatch watch, Supplier<KeySpace> store) throws StoreException {
+  private List<Long> read(KeyWatch watch, LongFunction<KeySpace> store) throws StoreException {
     due.remove(watch);
     return watch.read(store, KeyWatch.REPLY_BYTES_MIN).events().stream()
         .map(KeyChange::revision)
@@ -99,8 +105,8 @@ class KeyWatchTest {
     List<Long> revisions =
         read(
             watch,
-            () -> {
-              keys.write(1);
+            _ -> {
+              keys.replace(before.put(KEY, KEY));
               return before;
             });
     assertThat(revisions).isEmpty();
@@ -118,6 +124,42 @@ class KeyWatchTest {
     watch.changed(2);
     assertThat(read(watch)).containsExactly(2L, 3L);
     assertThat(read(watch)).containsExactly(4L);
+  }
+
+  @Test
+  void compactionsRightAfterWritesEndNoWatch() throws StoreException {
+    KeyWatch idle = watch(KeyRange.key(Bytes.of("idle")), 2);
+    KeyWatch watch = watch(2);
+    assertThat(read(idle)).isEmpty();
+    assertThat(read(watch)).isEmpty();
+    pauses = true;
+    for (int round = 0; round < 2; round++) {
+      keys.write(2);
+      keys.replace(keys.now.put(Bytes.of("other"), KEY));
+      keys.compact();
+    }
+    keys.write(1);
+
+    notifier.reportAll();
+
+    List<Long> revisions = new ArrayList<>();
+    while (due.contains(watch)) {
+      revisions.addAll(read(watch));
+    }
+    assertThat(revisions).containsExactly(2L, 3L, 5L, 6L, 8L);
+    assertThat(due).isEmpty();
+  }
+
+  @Test
+  void compactionEndsWatchesThatAreNewOrLate() throws StoreException {
+    KeyWatch late = watch(2);
+    assertThat(read(late)).isEmpty();
+    keys.write(3);
+    keys.compact();
+
+    assertThatThrownBy(() -> read(watch(2))).hasMessage("COMPACTED");
+    keys.delayed.forEach(Runnable::run);
+    assertThatThrownBy(() -> read(late)).hasMessage("COMPACTED");
   }
 
   /// The history in a leader's snapshot may lack events that the watch has not reported yet.
@@ -174,7 +216,8 @@ class KeyWatchTest {
   }
 
   /// The keys of a node that neither writes nor reads.
-  private static final class Keys implements NodeStore {
+  private static final class Keys implements NodeStore, Background {
+    private final List<Runnable> delayed = new ArrayList<>();
     private KeySpace now = KeySpace.EMPTY.withRevisions();
     private Runnable listener = () -> {};
 
@@ -182,6 +225,20 @@ class KeyWatchTest {
       for (int i = 0; i < times; i++) {
         replace(now.put(KEY, KEY));
       }
+    }
+
+    void compact() throws StoreException {
+      replace(now.apply(new Request.Compact(now.revision())).next());
+    }
+
+    @Override
+    public long nanos() {
+      return 0;
+    }
+
+    @Override
+    public void after(Duration delay, Runnable action) {
+      delayed.add(action);
     }
 
     void replace(KeySpace next) {

@@ -1,0 +1,58 @@
+package io.raftctl.node.store;
+
+import io.raftctl.statemachine.store.keyspace.KeySpace;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/// Keeps the keys from before a compaction for a moment. Watches read their events a little after
+/// the writes, and a compaction right after a write would otherwise end them.
+final class CompactedHistories {
+  /// For this time, a compaction frees no memory.
+  private static final Duration KEPT = Duration.ofSeconds(1);
+
+  private final NodeStore store;
+  private final Background background;
+
+  /// The keys before the last compactions, the oldest first.
+  private final Queue<KeySpace> kept = new ConcurrentLinkedQueue<>();
+
+  /// The keys at the last call of [#changed]. The store may already have newer ones.
+  private volatile KeySpace last;
+
+  CompactedHistories(NodeStore store, Background background) {
+    this.store = store;
+    this.background = background;
+    this.last = store.keysOrNone();
+  }
+
+  /// Called after each change of the keys, by the thread that applies the log.
+  void changed(boolean isWatched) {
+    KeySpace before = last;
+    KeySpace now = store.keysOrNone();
+    boolean isCompaction =
+        now.revision() == before.revision() && now.watchableRevision() > before.watchableRevision();
+    if (isWatched && isCompaction) {
+      kept.add(before);
+      background.after(KEPT, kept::poll);
+    }
+    last = now;
+  }
+
+  /// The newest keys, unless only earlier ones have the events of the revision. Any thread may
+  /// call.
+  KeySpace keysFor(long revision) {
+    KeySpace now = store.keysOrNone();
+    if (revision >= now.watchableRevision()) {
+      return now;
+    }
+    KeySpace before = last; // First, because `changed` moves it to `kept`.
+    return has(before, revision)
+        ? before
+        : kept.stream().filter(keys -> has(keys, revision)).findFirst().orElse(now);
+  }
+
+  private static boolean has(KeySpace keys, long revision) {
+    return keys.watchableRevision() <= revision && revision <= keys.revision();
+  }
+}
