@@ -66,17 +66,17 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
     LocalClient.answer(
         client,
-        () ->
-            client.onNext(
-                MemberListResponse.newBuilder()
-                    .setHeader(store.headerWithoutRevision())
-                    .addAllMembers(members())
-                    .build()));
+        () -> {
+          attributes.refresh();
+          client.onNext(
+              MemberListResponse.newBuilder()
+                  .setHeader(store.headerWithoutRevision())
+                  .addAllMembers(members())
+                  .build());
+        });
   }
 
-  /// Waits for members that have not reported their attributes yet.
   private List<Member> members() {
-    attributes.refresh();
     Configuration members = served.node().status().members();
     return members.members().stream()
         .map(node -> member(node, members.staysLearner(node)))
@@ -114,6 +114,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     LeaderCalls.LocalAnswer<A> here =
         (timeout, done, failed) -> {
           try {
+            // Not after the change: a leader that has removed itself ends before the others answer.
+            attributes.refresh();
             MemberRequest request = change.from(new MemberChange(served));
             served.change(
                 request,
