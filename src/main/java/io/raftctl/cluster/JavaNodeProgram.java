@@ -66,7 +66,11 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
 
   /// Nodes for measurements, with fully optimized code and a heap of up to 1 GiB.
   public static JavaNodeProgram fast() {
-    return new JavaNodeProgram(FAST);
+    List<String> options = new ArrayList<>(FAST);
+    if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
+      options.add("-XX:+UseTransparentHugePages"); // As in the launcher.
+    }
+    return new JavaNodeProgram(options);
   }
 
   @Override

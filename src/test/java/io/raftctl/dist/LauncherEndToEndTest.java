@@ -209,6 +209,8 @@ class LauncherEndToEndTest extends InstalledLauncher {
       for (String command : List.of("node", "bench")) {
         ProcessRun run = raftctl("-v", command).with("RAFTCTL_JAVA_HOME", java.toString()).run();
         assertThat(run.out()).contains("+UseG1GC").doesNotContain("TieredStopAtLevel");
+        assertThat(run.out().contains("+UseTransparentHugePages"))
+            .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
       }
       ProcessRun world = raftctl("simulate").with("RAFTCTL_JAVA_HOME", java.toString()).run();
       assertThat(world.out())

@@ -115,7 +115,8 @@ final class Update {
     requireKey(put); // An earlier operation may have deleted it.
     KeyValue old = pairs.get(put.key());
     KeyValue pair =
-        set(
+        replace(
+            old,
             put.key(),
             old != null && put.ignoreValue() ? old.value() : put.value(),
             old != null && put.ignoreLease() ? old.lease() : put.lease());
@@ -123,7 +124,10 @@ final class Update {
   }
 
   KeyValue set(Bytes key, Bytes value, long lease) {
-    KeyValue old = pairs.get(key);
+    return replace(pairs.get(key), key, value, lease);
+  }
+
+  private KeyValue replace(@Nullable KeyValue old, Bytes key, Bytes value, long lease) {
     KeyValue known = before.hasRevisions() ? old : null;
     KeyValue pair = KeyValue.put(known, key, value, before.revision() + 1, lease);
     change(pair, old);
