@@ -404,7 +404,7 @@ class CommandLineTest {
               new Run(
                   ExitCode.INDETERMINATE, // Node 2 may be unblocked.
                   "3 unblocked\n",
-                  "raftctl: did not unblock 1: it is denied; did not unblock 2: it is"
+                  "raftctl: did not unblock 1: it is denied; may have unblocked 2: it is"
                       + " indeterminate; do better\n"));
     }
   }

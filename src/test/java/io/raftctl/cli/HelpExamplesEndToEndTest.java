@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the examples of the help texts in a shell: in a long run all except that of `etcd`,
-/// otherwise the first one of each command.
+/// Runs the examples of the help texts in a shell: in a long run all of them, otherwise the first
+/// one of each command.
 ///
 /// Examples that need no running cluster ([#standsAlone]) run in a separate folder and thread, one
 /// after the other. All others use the same cluster, and run in the order of the help. Three things
@@ -95,11 +95,7 @@ class HelpExamplesEndToEndTest {
 
   static Stream<String> examples() {
     int each = LongRuns.include(HelpExamplesEndToEndTest.class) ? 100 : 1;
-    return Subcommands.names().stream()
-        // Its example uses the data directory and the ports of an installed etcd.
-        .filter(it -> !it.equals("etcd"))
-        .flatMap(it -> examples(it).limit(each))
-        .distinct();
+    return Subcommands.names().stream().flatMap(it -> examples(it).limit(each)).distinct();
   }
 
   /// All that the help of a command prints behind `Example:` or `Examples:`, up to its end. A line
@@ -114,8 +110,8 @@ class HelpExamplesEndToEndTest {
 
   private static boolean standsAlone(String example) {
     return example.matches(
-            "(?s).*raftctl"
-                + " (local-cluster|with-cluster|node|bench|simulate|torture|check|scenario)\\b.*")
+            "(?s).*raftctl (local-cluster|with-cluster|node|etcd"
+                + "|bench|simulate|torture|check|scenario)\\b.*")
         && !example.matches("(?s).* (-e|--join) .*");
   }
 
@@ -190,6 +186,13 @@ class HelpExamplesEndToEndTest {
   private static String placed(String example) {
     String placed =
         example.replace("3f2a91bc", "$(raftctl token ls | tail -n 1 | cut -d ' ' -f 1)");
+    if (example.startsWith("raftctl etcd")) {
+      String peers = " --listen-peer-urls http://%1$s --initial-advertise-peer-urls http://%1$s";
+      return example
+              .replace("/var/lib/etcd", "etcd-data")
+              .replace("127.0.0.1:2379", addresses.get(14))
+          + peers.formatted(addresses.get(15));
+    }
     boolean others = standsAlone(example);
     for (int id = 1; id <= 6; id++) {
       String address = others ? addresses.get(13 + id) : address(id);
@@ -240,6 +243,10 @@ class HelpExamplesEndToEndTest {
 
   /// Stops a command after its first line of output if it would not end by itself.
   private static String ended(String example) {
+    if (example.startsWith("raftctl etcd")) {
+      String ready = "grep -q 'ready to serve client requests' <&3";
+      return "exec 3< <(exec " + example + " 2>&1\n)\n" + ready + "\nkill $!\nwait $! || true";
+    }
     boolean endless =
         example.matches(
             "(?s)raftctl (node|watch|elect .*--observe|status --watch|log .*--follow).*");

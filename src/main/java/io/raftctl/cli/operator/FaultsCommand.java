@@ -146,9 +146,11 @@ public final class FaultsCommand implements Subcommand {
           report.line(name + (block ? " blocked" : " unblocked"));
         }
       } catch (ClusterException e) {
-        String did = (block ? "did not block " : "did not unblock ") + name + ": ";
         Problem of = e.problem();
-        problems.add(new Problem(of.code(), did + of.message(), of.hint()));
+        String verb = block ? "block" : "unblock";
+        String did =
+            of.code() == ErrorCode.INDETERMINATE ? "may have " + verb + "ed" : "did not " + verb;
+        problems.add(new Problem(of.code(), did + " " + name + ": " + of.message(), of.hint()));
       }
     }
 

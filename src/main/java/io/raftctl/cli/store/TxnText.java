@@ -87,6 +87,9 @@ final class TxnText {
     }
     if (del != null) {
       requireKnown(json, Set.of("del", "delBase64", "prefix"));
+      if (del.isEmpty() && json.getBoolean("prefix")) { // Often a variable that was not set.
+        throw wrong("the prefix to delete is empty, so every key starts with it", json);
+      }
       return new Request.DeleteRange(range(del, json), false);
     }
     if (json.get("txn") instanceof JsonObject inner) {

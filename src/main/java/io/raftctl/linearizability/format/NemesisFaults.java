@@ -22,11 +22,10 @@ final class NemesisFaults {
           "restart", List.of("kill"),
           "resume", List.of("pause"),
           "heal", List.of("partition"),
-          "reset", List.of("bump", "strobe"),
-          "reset-clock", List.of("bump-clock", "strobe-clock"));
+          "reset", List.of("bump", "strobe"));
 
   /// Actions that heal and never inject a fault. `:start` may do either.
-  private static final Set<String> REPAIRS = Set.of("resume", "reset", "reset-clock");
+  private static final Set<String> REPAIRS = Set.of("resume", "reset");
 
   private record TimedAction(String what, long at) {}
 
@@ -66,7 +65,7 @@ final class NemesisFaults {
       List.copyOf(open.keySet()).stream()
           .filter(fault -> !heals || healed.contains(fault))
           .forEach(fault -> close(fault, action.at));
-    } else if ((healed.isEmpty() && !REPAIRS.contains(action.what))
+    } else if ((healed.isEmpty() && !REPAIRS.contains(verb(action.what)))
         || isHealedByStop(action.what)) {
       open.putIfAbsent(action.what, action.at);
     }
@@ -79,16 +78,26 @@ final class NemesisFaults {
     }
   }
 
-  /// The faults of this history that an action heals: those of the table, and `start-partition` or
-  /// `partition` for `stop-partition`.
+  /// The faults of this history that an action heals: those of the table, also with the same
+  /// suffix, such as `kill-db` for `start-db`, and `start-partition` or `partition` for
+  /// `stop-partition`.
   private List<String> healedBy(String what) {
-    List<String> healed = new ArrayList<>(HEALED.getOrDefault(what, List.of()));
+    List<String> healed = new ArrayList<>();
+    String verb = verb(what);
+    for (String fault : HEALED.getOrDefault(verb, List.of())) {
+      healed.add(fault + what.substring(verb.length()));
+    }
     if (what.contains("stop")) {
       healed.add(what.replace("stop", "start"));
       healed.add(what.replaceFirst("-?stop-?", ""));
     }
     healed.retainAll(names);
     return healed;
+  }
+
+  /// The first word of an action.
+  private static String verb(String what) {
+    return what.split("-", 2)[0];
   }
 
   /// Whether the action is a `:start` for which this history has a `:stop`. Such a `:start` injects
@@ -105,7 +114,7 @@ final class NemesisFaults {
 
   private boolean isLasting(String fault) {
     return fault.startsWith("start")
-        || HEALED.values().stream().anyMatch(it -> it.contains(fault))
+        || HEALED.values().stream().anyMatch(it -> it.contains(fault.replace("-clock", "")))
         || names.stream().anyMatch(it -> healsAll(it) || healedBy(it).contains(fault));
   }
 }

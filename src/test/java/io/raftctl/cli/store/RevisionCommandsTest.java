@@ -102,6 +102,7 @@ class RevisionCommandsTest {
         "{'then': [{'put': 'a'}]} | 'put' needs a 'value': {\"put\":\"a\"}",
         "{'then': [{'set': 'a'}]} | an operation must be a 'put', 'get', 'del' or 'txn'",
         "{'then': [{'get': 'a', 'prefix': 1}]} | 'prefix' must be true or false",
+        "{'then': [{'del': '', 'prefix': true}]} | the prefix to delete is empty",
         "{'then': [{'get': ''}]} | the key is empty",
         "{'if': [{'key': 'a'}]} | a condition needs one of 'value', 'revision'",
         "{'if': [{'key': 'a', 'revision': 1.5}]} | 'revision' must be a whole number",

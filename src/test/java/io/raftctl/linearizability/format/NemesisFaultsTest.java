@@ -20,6 +20,7 @@ class NemesisFaultsTest {
         "pause resume                             | pause 1-2",
         "kill pause start resume                  | kill 1-3, pause 2-4",
         "pause pause kill kill resume resume start start | pause 1-5, kill 3-7",
+        "kill-db pause-db start-db resume-db      | kill-db 1-3, pause-db 2-4",
         "start stop                               | start 1-2",
         "start start stop stop start stop stop    | start 1-3, start 5-6",
         "start                                    | start 1-",
