@@ -124,6 +124,22 @@ class PlayerBrowserTest {
         .containsPattern("x=1 ?, term 2");
   }
 
+  @Test
+  void fingerThatScrollsThePageDoesNotMoveTheMoment() {
+    browser.open(page + "#t=1.000001");
+    String touch =
+        """
+        const line = byId('line'), clientX = line.getBoundingClientRect().left + view.left;
+        const finger = {pointerType: 'touch', clientX, buttons: 1};
+        finger.currentTarget = {setPointerCapture() {}};
+        arguments[0].forEach(name => line['onpointer' + name](finger));
+        return player.time;
+        """;
+
+    assertThat(browser.run(touch, List.of("down", "move"))).isEqualTo(1_000_001L);
+    assertThat(browser.run(touch, List.of("down", "up"))).isNotEqualTo(1_000_001L);
+  }
+
   /// The leader has one entry, and its timeout ends after 100 s.
   private void playWithATimeout() {
     browser.open(page);

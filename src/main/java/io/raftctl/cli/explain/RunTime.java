@@ -32,7 +32,7 @@ final class RunTime {
 
   /// The time since an event, such as `12.3s ago`.
   static String ago(long micros) {
-    if (micros < 100_000_000) {
+    if (micros < 120_000_000) {
       return BigDecimal.valueOf(micros, 6).setScale(1, RoundingMode.HALF_UP) + "s ago";
     }
     long minutes = micros / 60_000_000;

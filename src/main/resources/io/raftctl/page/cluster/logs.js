@@ -95,7 +95,7 @@ function cellOf(node, [from, end], leader) {
     known = to <= node.commit,
     on = `e${term}.${to}`;
   const rival = !known && leader && leader.last >= to && termAt(leader, to) !== term,
-    says = from < to ? '×' + (to - from + 1) : name === 'configuration' ? 'nodes' : brief(name);
+    says = from < to ? '×' + shortCount(to - from + 1) : name === 'configuration' ? 'nodes' : brief(name);
   const terms = node.log
     .filter(([first], i) => first <= to && (node.log[i + 1]?.[0] ?? to + 1) > from)
     .map(([, each]) => each);
@@ -118,4 +118,8 @@ function cellOf(node, [from, end], leader) {
       .filter(Boolean)
       .join(' '),
   };
+}
+// A count in at most four characters.
+function shortCount(count) {
+  return count < 1e4 ? count : count < 1e6 ? Math.floor(count / 1e3) + 'k' : Math.floor(count / 1e6) + 'M';
 }

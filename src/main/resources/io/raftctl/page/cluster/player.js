@@ -193,12 +193,20 @@ function scrub({clientX}) {
   const x = clientX - byId('line').getBoundingClientRect().left;
   jump(axis().at(view.from + ((x - view.left) / view.width) * view.shown));
 }
+// Where a finger has touched the timeline, while it may still be scrolling the page; otherwise null.
+let touchedX = null;
 byId('line').onpointerdown = event => {
   event.currentTarget.setPointerCapture(event.pointerId);
-  scrub(event);
+  touchedX = event.pointerType === 'touch' ? event.clientX : null;
+  if (touchedX === null) scrub(event);
 };
 byId('line').onpointermove = event => {
-  if (event.buttons) scrub(event);
+  if (touchedX !== null && Math.abs(event.clientX - touchedX) > 10) touchedX = null;
+  if (event.buttons && touchedX === null) scrub(event);
+};
+// After scrolling there is no such event.
+byId('line').onpointerup = event => {
+  if (touchedX !== null) scrub(event);
 };
 byId('line').onwheel = event => {
   event.preventDefault();

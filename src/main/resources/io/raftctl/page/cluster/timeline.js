@@ -124,16 +124,22 @@ function drawLine(world, time) {
   const first = scale.at(view.from),
     end = scale.at(view.from + span),
     hop = scale === pace ? Pace.HOP : pace.hop;
-  if ((view.width / span) * hop > 6)
-    for (let i = after(run.posts, first - 20 * pace.hop); i < run.posts.length && run.posts[i].at < end; i++) {
-      const post = run.posts[i],
-        y = id => rowsTop + rowHeight * (ids.indexOf(id) + 0.5),
+  const posts =
+    (view.width / span) * hop > 6
+      ? run.posts
+          .slice(after(run.posts, first - 20 * pace.hop), after(run.posts, end))
+          .filter(it => it.end > first && it.message !== 'heartbeat')
+          .filter(it => run.joined.has(it.node) && run.joined.has(it.to))
+      : [];
+  // More messages than pixels would only make a grey area, and take long to draw.
+  if (posts.length <= view.width)
+    for (const post of posts) {
+      const y = id => rowsTop + rowHeight * (ids.indexOf(id) + 0.5),
         share = post.lost ? 0.5 : 1;
-      if (post.end && post.message !== 'heartbeat' && run.joined.has(post.node) && run.joined.has(post.to))
-        stroke(post.lost ? fault : dim, [
-          [x(post.at), y(post.node)],
-          [x(post.at) + (x(post.end) - x(post.at)) * share, y(post.node) + (y(post.to) - y(post.node)) * share],
-        ]);
+      stroke(post.lost ? fault : dim, [
+        [x(post.at), y(post.node)],
+        [x(post.at) + (x(post.end) - x(post.at)) * share, y(post.node) + (y(post.to) - y(post.node)) * share],
+      ]);
     }
   c.globalAlpha = 1;
   // Roles and terms: a leader is a broad bar, a candidate a narrower one, a follower a line.
