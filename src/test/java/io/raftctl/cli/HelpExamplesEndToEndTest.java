@@ -187,11 +187,11 @@ class HelpExamplesEndToEndTest {
     String placed =
         example.replace("3f2a91bc", "$(raftctl token ls | tail -n 1 | cut -d ' ' -f 1)");
     if (example.startsWith("raftctl etcd")) {
-      String peers = " --listen-peer-urls http://%1$s --initial-advertise-peer-urls http://%1$s";
+      String peer = "http://" + addresses.get(15);
       return example
               .replace("/var/lib/etcd", "etcd-data")
               .replace("127.0.0.1:2379", addresses.get(14))
-          + peers.formatted(addresses.get(15));
+          + (" --listen-peer-urls " + peer + " --initial-advertise-peer-urls " + peer);
     }
     boolean others = standsAlone(example);
     for (int id = 1; id <= 6; id++) {
