@@ -78,9 +78,8 @@ final class NemesisFaults {
     }
   }
 
-  /// The faults of this history that an action heals: those of the table, also with the same
-  /// suffix, such as `kill-db` for `start-db`, and `start-partition` or `partition` for
-  /// `stop-partition`.
+  /// The faults of this history that an action heals: those of the table, with the action's suffix.
+  /// So `start-db` heals `kill-db`. `stop-partition` heals `start-partition` and `partition`.
   private List<String> healedBy(String what) {
     List<String> healed = new ArrayList<>();
     String verb = verb(what);

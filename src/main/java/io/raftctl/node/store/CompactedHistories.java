@@ -46,7 +46,7 @@ final class CompactedHistories {
     if (revision >= now.watchableRevision()) {
       return now;
     }
-    KeySpace before = last; // First, because `changed` moves it to `kept`.
+    KeySpace before = last; // Read before `kept`, because `changed` moves it there.
     return has(before, revision)
         ? before
         : kept.stream().filter(keys -> has(keys, revision)).findFirst().orElse(now);

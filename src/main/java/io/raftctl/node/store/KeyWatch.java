@@ -23,6 +23,7 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// A watch that is more than this many revisions behind gets several revisions in each reply.
   private static final long LATE_REVISIONS = 1000;
 
+  /// A revision for which [ChangeNotifier#keysFor] returns the newest keys.
   private static final long NEWEST = Long.MAX_VALUE;
 
   private final long id;
@@ -99,7 +100,7 @@ public final class KeyWatch implements ChangeNotifier.Listener {
       from = next;
       batch = readNext(keysFor.apply(hasRead ? from : NEWEST), bytesMax);
       hasRead = true;
-      // The keys from before a compaction lack the later events.
+      // Keys from before a compaction lack the later events, so the watch reads on in newer keys.
     } while (batch.events.isEmpty() && from < keysFor.apply(NEWEST).watchableRevision());
     if (!batch.events.isEmpty() && firstChange.getAndSet(next) == 0) {
       due.accept(this);

@@ -114,7 +114,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     LeaderCalls.LocalAnswer<A> here =
         (timeout, done, failed) -> {
           try {
-            // Not after the change: a leader that has removed itself ends before the others answer.
+            // Before the change, because a leader that has removed itself has no time to ask.
             attributes.refresh();
             MemberRequest request = change.from(new MemberChange(served));
             served.change(

@@ -204,7 +204,7 @@ byId('line').onpointermove = event => {
   if (touchedX !== null && Math.abs(event.clientX - touchedX) > 10) touchedX = null;
   if (event.buttons && touchedX === null) scrub(event);
 };
-// After scrolling there is no such event.
+// A tap. The browser sends no pointerup for a finger that has scrolled the page.
 byId('line').onpointerup = event => {
   if (touchedX !== null) scrub(event);
 };
