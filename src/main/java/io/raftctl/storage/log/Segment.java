@@ -28,8 +28,12 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
   private static final int VERSION = 2;
   private static final long MAGIC = 0x7261667463746c4cL; // "raftctlL"
 
-  /// The most zeros in one write.
-  private static final int CHUNK = 1 << 20;
+  /// The most zeros in one write. Linux caches a file in units as large as the writes that created
+  /// it, and each later write and sync goes through all blocks of such a unit.
+  private static final int CHUNK = 32 << 10;
+
+  /// While a segment is filled, it is not synced more often than after this many bytes.
+  private static final int PIECE_BYTES_MIN = 1 << 20;
 
   String name() {
     return SegmentName.of(number);
@@ -103,7 +107,7 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
           file.write(header.duplicate().clear(), place);
         }
       }
-      if (end == bytes || end - synced >= pieceBytes.getAsInt()) {
+      if (end == bytes || end - synced >= Math.max(PIECE_BYTES_MIN, pieceBytes.getAsInt())) {
         file.sync();
         synced = end;
       }
