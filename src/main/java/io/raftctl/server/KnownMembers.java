@@ -186,7 +186,10 @@ final class KnownMembers implements ClusterCheck {
   /// as down.
   private void answerAt(NodeId member, @Nullable Address known, @Nullable Address reported) {
     GrpcTransport connected = transport;
-    if (reported == null || reported.isAnyHost() || connected == null) {
+    // This runs for each message, and isAnyHost() is slow for host names.
+    if (reported == null
+        || connected == null
+        || (!reported.equals(known) && reported.isAnyHost())) {
       return;
     }
     if (known == null) {

@@ -112,8 +112,10 @@ final class PeerLane {
   /// Takes the address that the peer has sent. Attempts alternate between that one and `address`.
   /// If the peer confirms `address`, a connection to another address is closed.
   void addressReported(Address other) {
-    reported = other.equals(address) ? null : other;
-    if (reported == null) {
+    if (!other.equals(address)) {
+      reported = other;
+    } else if (reported != null) {
+      reported = null;
       transport.io().execute(this::leaveOther);
     }
   }
