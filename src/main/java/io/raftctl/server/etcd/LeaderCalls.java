@@ -49,11 +49,13 @@ final class LeaderCalls {
   private final ServedNode served;
   private final IoThread io;
   private final PeerChannels peers;
+  private final long memberId;
 
   LeaderCalls(ServedNode served, PeerChannels peers, IoThread io) {
     this.served = served;
     this.io = io;
     this.peers = peers;
+    this.memberId = EtcdIds.ofMember(served.id());
   }
 
   /// A request of a client, and the two ways to answer it.
@@ -218,7 +220,7 @@ final class LeaderCalls {
       Message message = (Message) reply;
       FieldDescriptor field = message.getDescriptorForType().findFieldByName("header");
       ResponseHeader header = (ResponseHeader) message.getField(field);
-      ResponseHeader own = header.toBuilder().setMemberId(EtcdIds.ofMember(served.id())).build();
+      ResponseHeader own = header.toBuilder().setMemberId(memberId).build();
       return (A) message.toBuilder().setField(field, own).build();
     }
 

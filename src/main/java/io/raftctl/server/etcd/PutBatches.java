@@ -3,9 +3,11 @@ package io.raftctl.server.etcd;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
 import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.security.Permissions;
@@ -20,7 +22,6 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -98,41 +99,55 @@ final class PutBatches {
     waiting = new ArrayList<>();
     sent++;
     underWay += batch.size();
-    Thread.ofVirtual()
-        .name("to-leader")
-        .start(
-            () -> {
-              IntFunction<LeaderReply<PutResponse>> replies = ask(batch);
-              io.execute(() -> answer(batch, replies));
-            });
-  }
-
-  /// Waits for the leader, and returns the reply for each position of the batch.
-  private IntFunction<LeaderReply<PutResponse>> ask(List<Put> batch) {
     PutBatch.Builder puts = PutBatch.newBuilder();
-    long nanos = 0;
+    Deadline latest = batch.getFirst().deadline;
     for (Put put : batch) {
       puts.addPuts(put.request);
-      nanos = Math.max(nanos, put.deadline.timeRemaining(TimeUnit.NANOSECONDS));
+      latest = latest.isBefore(put.deadline) ? put.deadline : latest;
     }
-    try {
-      List<PutOutcome> outcomes =
-          peers
-              .askOnce(
-                  batch.getFirst().leader,
-                  Duration.ofNanos(nanos),
-                  RelayGrpc::newBlockingStub,
-                  leader -> PassedOn.mark(Permissions.ALL, leader).puts(puts.build()))
-              .getOutcomesList();
-      if (outcomes.size() != batch.size()) {
-        throw EtcdError.CONNECTION_LOST.toException();
+    peers.send(
+        batch.getFirst().leader,
+        latest,
+        RelayGrpc::newStub,
+        (leader, answer) -> PassedOn.mark(Permissions.ALL, leader).puts(puts.build(), answer),
+        new Outcomes(batch));
+  }
+
+  /// Takes the answer of the leader to a batch.
+  private final class Outcomes implements StreamObserver<PutBatchReply> {
+    private final List<Put> batch;
+    private List<PutOutcome> outcomes = List.of();
+
+    Outcomes(List<Put> batch) {
+      this.batch = batch;
+    }
+
+    @Override
+    public void onNext(PutBatchReply answer) {
+      outcomes = answer.getOutcomesList();
+    }
+
+    @Override
+    public void onCompleted() {
+      if (outcomes.size() == batch.size()) {
+        io.execute(() -> answer(batch, position -> () -> reply(outcomes.get(position))));
+      } else {
+        onError(EtcdError.CONNECTION_LOST.toException());
       }
-      return position -> () -> reply(outcomes.get(position));
-    } catch (UnknownHostException | NoAnswerException | StatusRuntimeException failure) {
-      return _ ->
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      LeaderReply<PutResponse> failed =
           () -> {
-            throw failure;
+            switch (failure) {
+              case UnknownHostException e -> throw e;
+              case NoAnswerException e -> throw e;
+              case StatusRuntimeException e -> throw e;
+              default -> throw Status.fromThrowable(failure).asRuntimeException();
+            }
           };
+      io.execute(() -> answer(batch, _ -> failed));
     }
   }
 

@@ -14,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
+import io.grpc.stub.StreamObserver;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
@@ -25,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// connection until the other node has accepted the new one. If the certificates have expired, no
 /// new connection can be opened, and the old one is the only one that works.
 ///
-/// Any thread may call; calls block until the answer.
+/// Any thread may call.
 public final class PeerChannels implements AutoCloseable {
   /// The pause after a failed attempt to replace a connection.
   private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(1);
@@ -98,9 +101,9 @@ public final class PeerChannels implements AutoCloseable {
     }
   }
 
-  /// Sends a request to the node at the address. If a kept connection fails before the time limit,
-  /// the request is sent again over a new one, because the kept one may have died unnoticed. The
-  /// request must therefore be safe to repeat.
+  /// Sends a request to the node at the address, and waits for the answer. If a kept connection
+  /// fails before the time limit, the request is sent again over a new one, because the kept one
+  /// may have died unnoticed. The request must therefore be safe to repeat.
   ///
   /// @throws StatusRuntimeException if a node refuses, with its own message ([NodeRefusal])
   /// @throws NoAnswerException if no node answers
@@ -141,17 +144,94 @@ public final class PeerChannels implements AutoCloseable {
         if (NodeRefusal.is(e)) {
           throw e;
         }
-        boolean late = e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
-        // Opening a connection to a distant node can take most of the time. So one that was not
-        // ready before is kept for the next request.
-        if (!late || wasReady) {
-          giveUp(address, asked);
-        }
-        if (late || used == null || (departure.seen && !repeatable)) {
+        failed(address, asked, wasReady, e);
+        if (isLate(e) || used == null || (departure.seen && !repeatable)) {
           throw new NoAnswerException(e, departure.seen);
         }
       }
     }
+  }
+
+  /// Sends a request at most once, and returns without waiting for the answer.
+  ///
+  /// @param answer gets the answer, or one of the exceptions of [#ask], on any thread
+  public <S extends AbstractStub<S>, T> void send(
+      Address address,
+      Deadline deadline,
+      Function<Channel, S> service,
+      BiConsumer<S, StreamObserver<T>> question,
+      StreamObserver<T> answer) {
+    Consumer<Kept> send =
+        connection -> {
+          Sent<T> sent = new Sent<>(address, connection, answer);
+          S stub = service.apply(connection.channel).withDeadline(deadline);
+          question.accept(stub.withInterceptors(sent.departure), sent);
+        };
+    Kept used = current(address);
+    if (used != null) {
+      send.accept(used);
+      return;
+    }
+    Thread.ofVirtual()
+        .name("resolve " + address)
+        .start(
+            () -> {
+              try {
+                send.accept(open(address));
+              } catch (UnknownHostException e) {
+                answer.onError(e);
+              }
+            });
+  }
+
+  /// A request that waits for its answer.
+  private final class Sent<T> implements StreamObserver<T> {
+    private final Departure departure = new Departure();
+    private final Address address;
+    private final Kept connection;
+    private final boolean wasReady;
+    private final StreamObserver<T> answer;
+
+    Sent(Address address, Kept connection, StreamObserver<T> answer) {
+      this.address = address;
+      this.connection = connection;
+      this.wasReady = connection.isReady();
+      this.answer = answer;
+    }
+
+    @Override
+    public void onNext(T message) {
+      answer.onNext(message);
+    }
+
+    @Override
+    public void onCompleted() {
+      connection.transport = departure.transport;
+      answer.onCompleted();
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      if (error instanceof StatusRuntimeException failure && !NodeRefusal.is(failure)) {
+        failed(address, connection, wasReady, failure);
+        answer.onError(new NoAnswerException(failure, departure.seen));
+      } else {
+        answer.onError(error);
+      }
+    }
+  }
+
+  /// Drops the connection of a request without an answer. But opening a connection to a distant
+  /// node can take most of the time, so one that was not ready before is kept after a timeout.
+  private void failed(
+      Address address, Kept connection, boolean wasReady, StatusRuntimeException failure) {
+    if (!isLate(failure) || wasReady) {
+      giveUp(address, connection);
+    }
+  }
+
+  private static boolean isLate(StatusRuntimeException failure) {
+    return failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
   }
 
   /// The kept connection, unless there is none that works. Begins to replace one for which this

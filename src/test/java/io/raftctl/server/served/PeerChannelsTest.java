@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Attributes;
+import io.grpc.Deadline;
 import io.grpc.Server;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.GrpcSslContexts;
@@ -30,6 +31,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,7 +86,11 @@ class PeerChannelsTest {
 
   /// A node that requires a certificate from its clients.
   private Server start(TlsIdentity identity) throws IOException {
-    return NettyServerBuilder.forPort(0)
+    return start(identity, 0);
+  }
+
+  private Server start(TlsIdentity identity, int port) throws IOException {
+    return NettyServerBuilder.forPort(port)
         .sslContext(
             GrpcSslContexts.configure(
                     SslContextBuilder.forServer(identity.keys())
@@ -103,6 +110,30 @@ class PeerChannelsTest {
         Duration.ofSeconds(10),
         AdminGrpc::newBlockingStub,
         service -> service.status(StatusRequest.getDefaultInstance()));
+  }
+
+  private static StatusReply send(PeerChannels channels, int port) throws Exception {
+    CompletableFuture<StatusReply> reply = new CompletableFuture<>();
+    channels.send(
+        new Address("127.0.0.1", port),
+        Deadline.after(10, TimeUnit.SECONDS),
+        AdminGrpc::newStub,
+        (service, answer) -> service.status(StatusRequest.getDefaultInstance(), answer),
+        new StreamObserver<StatusReply>() {
+          @Override
+          public void onNext(StatusReply message) {
+            reply.complete(message);
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            reply.completeExceptionally(error);
+          }
+
+          @Override
+          public void onCompleted() {}
+        });
+    return reply.get();
   }
 
   /// Also fails within [Await#until], which ignores exceptions.
@@ -162,6 +193,29 @@ class PeerChannelsTest {
             return closed.get() == 1;
           });
       assertThat(opened).hasValue(2);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  /// A connection that has failed must be dropped: gRPC would refuse the next requests at once.
+  @Test
+  void requestWithoutWaitingReachesANodeThatHasReturned() throws Exception {
+    TlsIdentity other = identity("first/1", "trusted.crt");
+    Server server = start(other);
+    int port = server.getPort();
+    TlsIdentity.useInProcess(identity("own", "trusted.crt"));
+    try (IoThread io = new IoThread("test");
+        PeerChannels channels = new PeerChannels(io)) {
+      server.shutdownNow().awaitTermination();
+      assertThatThrownBy(() -> send(channels, port))
+          .cause()
+          .isInstanceOfSatisfying(
+              NoAnswerException.class, failure -> assertThat(failure.sent()).isFalse());
+
+      server = start(other, port);
+      assertThat(send(channels, port)).isEqualTo(send(channels, port));
+      assertThat(opened).hasValue(1);
     } finally {
       server.shutdownNow();
     }
