@@ -55,6 +55,13 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
           "-XX:+ExitOnOutOfMemoryError",
           "-Xlog:disable");
 
+  // As in the launcher, which gives the reason.
+  private static final List<String> NO_COMPILER_DELAY =
+      List.of(
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:Tier0ProfileDelayFactor=1",
+          "-XX:Tier2ProfileDelayFactor=1");
+
   public JavaNodeProgram {
     jvm = List.copyOf(jvm);
   }
@@ -69,6 +76,9 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
     List<String> options = new ArrayList<>(FAST);
     if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
       options.add("-XX:+UseTransparentHugePages"); // As in the launcher.
+    }
+    if (Runtime.version().feature() == 25) {
+      options.addAll(NO_COMPILER_DELAY);
     }
     return new JavaNodeProgram(options);
   }

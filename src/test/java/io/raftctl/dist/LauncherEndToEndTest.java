@@ -220,6 +220,17 @@ class LauncherEndToEndTest extends InstalledLauncher {
       assertThat(run.out()).contains("+UseSerialGC").contains("TieredStopAtLevel=1");
     }
 
+    /// A Java refuses to start with an option that it does not know.
+    @Test
+    void diagnosticOptionsAreOnlyForJava25() throws Exception {
+      Path java = fakeJavaHome("echo \"$@\"");
+      Order node = raftctl("etcd").with("RAFTCTL_JAVA_HOME", java.toString());
+      Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
+      assertThat(node.run().out()).contains("Tier2ProfileDelayFactor=1");
+      Files.writeString(java.resolve("release"), "JAVA_VERSION=\"26\"\n");
+      assertThat(node.run().out()).contains("+UseG1GC").doesNotContain("Diagnostic", "Delay");
+    }
+
     /// Otherwise the first file that Java opens gets the number of the closed stream.
     @Test
     void closedInputIsReported() throws Exception {
