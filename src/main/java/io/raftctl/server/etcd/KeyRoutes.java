@@ -119,12 +119,24 @@ final class KeyRoutes implements Routes {
     }
     KeyValue pair = found.getKvs(0);
     String tag = tag(pair.getModRevision());
-    boolean isKnown = List.of(header(request, "If-None-Match").split(" *, *")).contains(tag);
+    String wanted = header(request, "If-Match");
+    if (!wanted.isEmpty() && !names(wanted, pair.getModRevision())) {
+      throw new RequestException(
+          ErrorCode.NEGATIVE, "the condition does not hold", "the ETag of the key is " + tag);
+    }
+    boolean isKnown = names(header(request, "If-None-Match"), pair.getModRevision());
     return new RouteResponse(
             isKnown ? 304 : 200,
             "application/octet-stream",
             isKnown ? new byte[0] : pair.getValue().toByteArray())
         .with("ETag", tag);
+  }
+
+  /// Whether the condition of a read is `*`, or lists the revision. As for writes, the quotes of an
+  /// ETag may be left out.
+  private static boolean names(String condition, long revision) {
+    List<String> tags = List.of(condition.split(" *, *"));
+    return condition.equals("*") || tags.contains(tag(revision)) || tags.contains("" + revision);
   }
 
   private static RequestException absent(String hint) {

@@ -82,6 +82,19 @@ class KeyRoutesTest {
   }
 
   @Test
+  void readFollowsItsCondition() throws Exception {
+    String old = tag(put("/kv/read", "1"));
+    String now = tag(put("/kv/read", "2"));
+    for (String holds : List.of(now, now.replace("\"", ""), old + ", " + now, "*")) {
+      assertThat(send(request("/kv/read").header("If-Match", holds)).body()).isEqualTo("2");
+      assertThat(send(request("/kv/read").header("If-None-Match", holds)).statusCode())
+          .isEqualTo(304);
+    }
+    assertThat(send(request("/kv/read").header("If-Match", old)).statusCode()).isEqualTo(412);
+    assertThat(send(request("/kv/read").header("If-None-Match", old)).body()).isEqualTo("2");
+  }
+
+  @Test
   void absentKeyIsReported() throws Exception {
     HttpResponse<String> read = get("/kv/absent");
     assertThat(read.statusCode()).isEqualTo(404);
