@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -14,6 +15,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Writes the man pages from the model of all commands, in the language of `man` (see man(7)).
 final class ManPages {
+  /// groff takes its input for Latin-1, so other characters need an escape.
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
+
   private static final String EXAMPLES = "Examples:";
 
   private final String version;
@@ -113,6 +117,10 @@ final class ManPages {
   private static String text(String modelled) {
     String escaped =
         modelled.replace("%%", "%").replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
+    escaped =
+        NOT_ASCII
+            .matcher(escaped)
+            .replaceAll(it -> "\\\\[u%04X]".formatted(it.group().codePointAt(0)));
     return escaped.startsWith(".") ? "\\&" + escaped : escaped;
   }
 }

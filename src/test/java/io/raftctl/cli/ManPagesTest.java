@@ -45,6 +45,12 @@ class ManPagesTest {
   }
 
   @Test
+  void pagesConsistOfAscii() {
+    assertThat(pages.values()).allSatisfy(page -> assertThat(page).isASCII());
+    assertThat(pages.get("raftctl-with-cluster.1")).contains("HOST:PORT,\\[u2026]");
+  }
+
+  @Test
   void pagesAreWrittenIntoTheDirectory(@TempDir Path folder) throws IOException {
     String directory = folder.resolve("share/man1").toString();
     assertThat(new Shell(Map.of()).run("man-pages", directory).err()).isEmpty();
