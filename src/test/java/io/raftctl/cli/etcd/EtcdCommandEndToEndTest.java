@@ -153,6 +153,21 @@ class EtcdCommandEndToEndTest {
     awaitReady(name);
   }
 
+  private String idOf(String name) throws Exception {
+    return done("member", "list")
+        .lines()
+        .filter(line -> line.endsWith(listed(name)))
+        .findFirst()
+        .orElseThrow()
+        .split(",", 2)[0];
+  }
+
+  private void remove(String name) throws Exception {
+    done("member", "remove", idOf(name));
+    assertThat(running.get(name).waitFor()).as("denied").isEqualTo(5);
+    clients.remove(name);
+  }
+
   @Test
   void clusterIsOperatedLikeOneOfEtcd() throws Exception {
     Etcd.program("etcdctl");
@@ -174,17 +189,17 @@ class EtcdCommandEndToEndTest {
     Await.until("the new member votes", () -> run("endpoint", "health", "--cluster").exit() == 0);
     assertThat(done("member", "list")).contains(listed("infra3"));
 
-    String removed = awaitLeader().equals("infra0") ? "infra1" : "infra0";
-    String id =
-        done("member", "list")
-            .lines()
-            .filter(line -> line.endsWith(listed(removed)))
-            .findFirst()
-            .orElseThrow()
-            .split(",", 2)[0];
-    done("member", "remove", id);
-    assertThat(running.get(removed).waitFor()).as("denied").isEqualTo(5);
-    clients.remove(removed);
+    remove(awaitLeader().equals("infra0") ? "infra1" : "infra0");
+
+    // A leader must answer its own removal before it ends.
+    String id = idOf("infra3");
+    Await.until(
+        "the new member leads",
+        () -> {
+          ProcessRun _ = run("move-leader", id);
+          return leader().equals("infra3");
+        });
+    remove("infra3");
     assertThat(done("get", "k", "--print-value-only")).isEqualTo("2\n");
   }
 }
