@@ -166,6 +166,9 @@ final class LeaderCalls {
     private final Permissions permissions = CallAccess.current();
     private final @Nullable RequestId id = WriteId.current();
 
+    /// Used by the thread `io`, and before that by the thread that begins the call.
+    private boolean hasWaited;
+
     Call(Request<S, A> request, StreamObserver<A> client, Deadline deadline, boolean passedOn) {
       this.request = request;
       this.client = client;
@@ -181,12 +184,22 @@ final class LeaderCalls {
             left(), maker -> LeaderCalls.this.reply(maker, request.quick, client), this::failed);
       } else if (served.faults().cutsTo(known)) {
         tryAgain();
-      } else if (request.batched != null && id == null && permissions.prefix().isEmpty()) {
-        // A batch has no headers for the id or the prefix of a single request.
+      } else if (request.batched != null && fitsIntoBatch()) {
         request.batched.send(leader, deadline, this::passBack);
       } else {
         Thread.ofVirtual().name("to-leader").start(() -> passBack(() -> ask(known, leader)));
       }
+    }
+
+    private void runAgain() {
+      hasWaited = true;
+      run();
+    }
+
+    /// A batch has no headers for the id or the prefix of a single request. It has the latest
+    /// deadline of its requests, which is too late for one that has waited already.
+    private boolean fitsIntoBatch() {
+      return id == null && permissions.prefix().isEmpty() && !hasWaited;
     }
 
     private Duration left() {
@@ -236,7 +249,7 @@ final class LeaderCalls {
 
     private void tryAgain() {
       if (deadline.timeRemaining(TimeUnit.NANOSECONDS) > PAUSE.toNanos()) {
-        io.schedule(PAUSE, this::run);
+        io.schedule(PAUSE, this::runAgain);
       } else {
         client.onError(EtcdError.TIMED_OUT.toException());
       }
