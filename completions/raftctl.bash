@@ -153,6 +153,17 @@ function compReplyArray() {
 # on the command line and delegates to the appropriate function
 # to generate possible options and subcommands for the last specified subcommand.
 function _complete_raftctl() {
+  local word joined=() glue=
+  for word in "${COMP_WORDS[@]:0:COMP_CWORD}"; do
+    if [[ $word == : || -n $glue ]]; then
+      joined[${#joined[@]} - 1]+=$word
+    elif [[ $word != = ]]; then
+      joined+=("$word")
+    fi
+    if [[ $word == : ]]; then glue=yes; else glue=; fi
+  done
+  local -a COMP_WORDS=("${joined[@]}" "${COMP_WORDS[@]:COMP_CWORD}")
+  local COMP_CWORD=${#joined[@]}
   # Edge case: if command line has no space after subcommand, then don't assume this subcommand is selected (remkop/picocli#1468).
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} local-cluster" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} with-cluster" ];    then _picocli_raftctl; return $?; fi
@@ -2874,8 +2885,12 @@ complete -F _complete_raftctl -o default raftctl raftctl.sh raftctl.bash
 
 # The keys that begin with the current word of _picocli_raftctl_…, and the nodes.
 function _raftctl_keys() {
-  [[ "$curr_word" == -* ]] || raftctl get "$curr_word" --prefix --keys-only --limit 100 --timeout 2s 2>/dev/null </dev/null | env LC_ALL=C sed -n '\|^[[:alnum:]_./:@%+,][[:alnum:]_./:@%+,=-]*$|p'
+  [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; raftctl get "$curr_word" --prefix --keys-only --limit 100 --timeout 2s 2>/dev/null </dev/null | env LC_ALL=C sed -n '\|^[[:alnum:]_./:@%+,][[:alnum:]_./:@%+,=-]*$|p' )
 }
 function _raftctl_nodes() {
-  [[ "$curr_word" == -* ]] || { printf '%s\n' leader follower all; raftctl member ls --timeout 2s 2>/dev/null </dev/null | sed '1d;s/ .*//'; }
+  [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; printf '%s\n' leader follower all; raftctl member ls --timeout 2s 2>/dev/null </dev/null | sed '1d;s/ .*//' )
+}
+function _raftctl_endpoints() {
+  local option=' (-e|--endpoints)[ =]([][[:alnum:].,:/_-]+) '
+  [[ ! ${COMP_LINE:-} =~ $option ]] || export RAFTCTL_ENDPOINTS=${BASH_REMATCH[2]}
 }

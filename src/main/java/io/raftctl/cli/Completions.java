@@ -40,6 +40,28 @@ final class Completions {
   private static final String NODES =
       "raftctl member ls --timeout 2s 2>/dev/null </dev/null | sed '1d;s/ .*//'";
 
+  /// Finds the endpoints in the line that is being completed. The second group has them.
+  private static final String ENDPOINTS = " (-e|--endpoints)[ =]([][[:alnum:].,:/_-]+) ";
+
+  private static final String BASH_START = "function _complete_raftctl() {\n";
+
+  /// Bash splits `--endpoints=host:1` into five words, and picocli would count three of them as
+  /// parameters. This makes the two words `--endpoints host:1` of them.
+  private static final String BASH_JOIN_WORDS =
+      """
+        local word joined=() glue=
+        for word in "${COMP_WORDS[@]:0:COMP_CWORD}"; do
+          if [[ $word == : || -n $glue ]]; then
+            joined[${#joined[@]} - 1]+=$word
+          elif [[ $word != = ]]; then
+            joined+=("$word")
+          fi
+          if [[ $word == : ]]; then glue=yes; else glue=; fi
+        done
+        local -a COMP_WORDS=("${joined[@]}" "${COMP_WORDS[@]:COMP_CWORD}")
+        local COMP_CWORD=${#joined[@]}
+      """;
+
   private Completions() {}
 
   /// @param shell one of [#SHELLS]
@@ -70,18 +92,23 @@ final class Completions {
     }
     // picocli quotes the call of a function, but its output has several words.
     return AutoComplete.bash("raftctl", new CommandLine(root))
+            .replace(BASH_START, BASH_START + BASH_JOIN_WORDS)
             .replaceAll("\"(\\$\\(_raftctl_[a-z]+\\))\"", "$1")
         + """
 
         # The keys that begin with the current word of _picocli_raftctl_…, and the nodes.
         function _raftctl_keys() {
-          [[ "$curr_word" == -* ]] || %s
+          [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; %s )
         }
         function _raftctl_nodes() {
-          [[ "$curr_word" == -* ]] || { printf '%%s\\n' %s; %s; }
+          [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; printf '%%s\\n' %s; %s )
+        }
+        function _raftctl_endpoints() {
+          local option='%s'
+          [[ ! ${COMP_LINE:-} =~ $option ]] || export RAFTCTL_ENDPOINTS=${BASH_REMATCH[2]}
         }
         """
-            .formatted(KEYS.formatted("\"$curr_word\""), NODE_WORDS, NODES);
+            .formatted(KEYS.formatted("\"$curr_word\""), NODE_WORDS, NODES, ENDPOINTS);
   }
 
   /// picocli completes an argument from a fixed list of words. Here the list is a call of a shell
@@ -130,16 +157,21 @@ final class Completions {
             """
 
             _raftctl_keys() {
-              compadd -Q -- ${(f)"$(%s)"}
+              compadd -Q -- ${(f)"$(_raftctl_endpoints; %s)"}
             }
 
             _raftctl_nodes() {
-              compadd -- %s ${(f)"$(%s)"}
+              compadd -- %s ${(f)"$(_raftctl_endpoints; %s)"}
+            }
+
+            _raftctl_endpoints() {
+              local option='%s'
+              [[ ! "$words " =~ $option ]] || export RAFTCTL_ENDPOINTS=$match[2]
             }
 
             _raftctl "$@"
             """
-                .formatted(KEYS.formatted("\"$PREFIX\""), NODE_WORDS, NODES))
+                .formatted(KEYS.formatted("\"$PREFIX\""), NODE_WORDS, NODES, ENDPOINTS))
         .toString();
   }
 
@@ -149,7 +181,9 @@ final class Completions {
       String others = option.names().length > 1 ? "(" + String.join(" ", option.names()) + ")" : "";
       String text = zshText(description(option));
       for (String name : option.names()) {
-        arguments.add(others + name + "[" + text + "]" + (isFlag(option) ? "" : value(option)));
+        // With the equals sign, zsh takes the value in the same word or in the next one.
+        String form = name.startsWith("--") && !isFlag(option) ? name + "=" : name;
+        arguments.add(others + form + "[" + text + "]" + (isFlag(option) ? "" : value(option)));
       }
     }
     for (PositionalParamSpec parameter : command.positionalParameters()) {
@@ -183,19 +217,31 @@ final class Completions {
             """
             complete -c raftctl -f
 
+            function __raftctl_runs
+              set -l words (commandline -opc | string match -v -- '-*')
+              test "$words[2]" = $argv[1]
+            end
+
+            function __raftctl_endpoints
+              set -l found (commandline -p | string match -r -- '%s')
+              string join \\n -- $found[3] $RAFTCTL_ENDPOINTS | head -n 1
+            end
+
             function __raftctl_keys
+              set -lx RAFTCTL_ENDPOINTS (__raftctl_endpoints)
               %s
             end
 
             function __raftctl_nodes
+              set -lx RAFTCTL_ENDPOINTS (__raftctl_endpoints)
               printf '%%s\\n' %s; %s
             end
             """
-                .formatted(KEYS.formatted("(commandline -ct)"), NODE_WORDS, NODES));
+                .formatted(ENDPOINTS, KEYS.formatted("(commandline -ct)"), NODE_WORDS, NODES));
     for (CommandSpec command : commands(root)) {
       script.append("\ncomplete -c raftctl -n __fish_use_subcommand -a ").append(command.name());
       script.append(" -d ").append(quoted(Help.summary(command))).append('\n');
-      String seen = "complete -c raftctl -n '__fish_seen_subcommand_from " + command.name() + "'";
+      String seen = "complete -c raftctl -n '__raftctl_runs " + command.name() + "'";
       for (OptionSpec option : shown(command)) {
         script.append(seen);
         for (String name : option.names()) {

@@ -62,7 +62,9 @@ final class ManPages {
     int examples = footer.contains(EXAMPLES) ? footer.indexOf(EXAMPLES) : footer.size();
     page.append(".SH DESCRIPTION\n");
     page.append(text(String.join(" ", spec.usageMessage().description()))).append('\n');
-    verbatim(page, footer.subList(0, examples));
+    for (String paragraph : String.join("\n", footer.subList(0, examples)).split("\n\\s*\n")) {
+      paragraph(page, paragraph.lines().filter(line -> !line.isBlank()).toList());
+    }
 
     page.append(".SH OPTIONS\n");
     for (PositionalParamSpec parameter : spec.positionalParameters()) {
@@ -84,6 +86,7 @@ final class ManPages {
 
   private StringBuilder start(String name, String purpose) {
     return new StringBuilder(".TH %s 1 \"\" \"raftctl %s\"\n".formatted(text(name), text(version)))
+        .append(".nh\n.ad l\n") // A hyphen within a command or an option would mislead.
         .append(".SH NAME\n%s \\- %s\n".formatted(text(name), text(purpose)));
   }
 
@@ -99,6 +102,15 @@ final class ManPages {
 
   private static String description(ArgSpec argument) {
     return text(String.join(" ", argument.description())) + "\n";
+  }
+
+  /// Adds prose so that `man` fits it to the window. Text with columns keeps its lines.
+  private static void paragraph(StringBuilder page, List<String> lines) {
+    if (lines.stream().anyMatch(line -> line.contains("  "))) {
+      verbatim(page, lines);
+    } else if (!lines.isEmpty()) {
+      page.append(".PP\n").append(text(String.join(" ", lines))).append('\n');
+    }
   }
 
   /// Adds lines with their breaks and columns, but without blank lines at the beginning and the

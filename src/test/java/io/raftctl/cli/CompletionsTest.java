@@ -36,6 +36,8 @@ class CompletionsTest {
     "'cert issue --role', 'read;write;operate;break'",
     "'lease', 'grant;keepalive;revoke;ls'",
     "'get', 'a/1;a/2'",
+    "'get -e other:1,other:2', 'other:1,other:2'",
+    "'get --endpoints=other:1', 'other:1'",
     "'get --revision', ''",
     "'block', 'leader;follower;all;1;2'"
   })
@@ -48,6 +50,7 @@ class CompletionsTest {
         raftctl,
         """
         #!/bin/sh
+        [ -z "$RAFTCTL_ENDPOINTS" ] || exec echo "$RAFTCTL_ENDPOINTS"
         [ $1 = get ] && printf '%s\\n' a/1 a/2 'a$(>X)' 'a`>X`' 'a b' 'a;b' '*' -a =a é
         [ $1 = member ] && printf 'ID  ADDRESS\\n1   a:1\\n2   b:1\\n'
         :
@@ -57,9 +60,10 @@ class CompletionsTest {
         """
         PATH=$PWD/data/bin:$PATH
         source "$0" && COMP_WORDS=(raftctl %s '') && COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+        COMP_LINE='raftctl %s ' && unset RAFTCTL_ENDPOINTS
         _complete_raftctl && IFS=';' && echo "${COMPREPLY[*]}"
         """
-            .formatted(typed);
+            .formatted(typed.replaceAll("[=:]", " $0 "), typed); // As bash splits the line.
     Order bash = Order.of(folder, "bash", "-c", script, FOLDER.resolve("raftctl.bash").toString());
     assertThat(bash.run().out().strip().split(";")).containsExactlyInAnyOrder(offered.split(";"));
     assertThat(folder.resolve("X")).as("a key was run as a command").doesNotExist();

@@ -32,7 +32,8 @@ class ManPagesTest {
   /// with them.
   @Test
   void textIsNeverTakenForARequest() {
-    List<String> requests = List.of(".TH", ".SH", ".SS", ".TP", ".PP", ".BR", ".B", ".nf", ".fi");
+    List<String> requests =
+        List.of(".TH", ".SH", ".SS", ".TP", ".PP", ".BR", ".B", ".nf", ".fi", ".nh", ".ad");
     for (Map.Entry<String, String> page : pages.entrySet()) {
       assertThat(page.getValue().lines().filter(line -> line.startsWith(".")))
           .as(page.getKey())
@@ -42,6 +43,13 @@ class ManPagesTest {
     assertThat(pages.get("raftctl-local-cluster.1"))
         .as("backslashes are text")
         .contains("printf \\(aqkill leader\\enwait leader\\enstatus\\en\\(aq | raftctl");
+  }
+
+  @Test
+  void proseIsLeftToManToBreak() {
+    assertThat(pages.get("raftctl-lock.1"))
+        .contains(".PP\nThe exit code is that of the command", "because the lock was lost: no node")
+        .contains(".SH EXAMPLES\n.PP\n.nf\n");
   }
 
   @Test
