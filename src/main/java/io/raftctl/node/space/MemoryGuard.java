@@ -78,8 +78,8 @@ public final class MemoryGuard {
         ? "the memory of node %s, which leads, is full; %sstart the nodes with more memory, then"
                 .formatted(leader, isFull ? "" : "delete keys or ")
             + " try again"
-        : "the data has reached its quota; delete keys or start the nodes with a larger"
-            + " --quota-backend-bytes, then try again";
+        : "the data has reached its quota; delete keys and compact, or start the nodes with a"
+            + " larger --quota-backend-bytes, then try again";
   }
 
   /// Refuses commands for which there is no memory.

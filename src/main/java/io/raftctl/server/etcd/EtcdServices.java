@@ -27,6 +27,7 @@ public final class EtcdServices implements AutoCloseable {
   private final PeerChannels channels;
   private final LeaseExpiry expiry;
   private final ServedNode served;
+  private final PeerAdmin peers;
   private final KvService kv;
   private final WatchService watches;
   private final LocalClient local;
@@ -54,6 +55,7 @@ public final class EtcdServices implements AutoCloseable {
     Background background = new VirtualThreads(served.node(), io);
     this.expiry = new LeaseExpiry(replicated, times, background);
     this.served = served;
+    this.peers = peers;
     this.kv =
         new KvService(
             replicated, leader, new PutBatches(channels, io), settings, KvService.REPLY_BYTES_MAX);
@@ -110,7 +112,7 @@ public final class EtcdServices implements AutoCloseable {
   public Routes routes(CallAccess access, Routes next) {
     List<BindableService> all = Stream.concat(simple.stream(), others.stream()).toList();
     KeyRoutes keys = new KeyRoutes(local, served, access, next);
-    return new JsonGateway(kv, all, served, access, keys);
+    return new JsonGateway(kv, all, served, peers, access, keys);
   }
 
   /// Ends the checks for expired leases, and closes the connections to other nodes.

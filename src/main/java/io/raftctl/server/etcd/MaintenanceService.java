@@ -85,10 +85,28 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
               .asException());
       return;
     }
-    boolean wanted =
-        request.getAction() == AlarmAction.GET && request.getAlarm() != AlarmType.CORRUPT;
     LocalClient.answer(
-        client, () -> client.onNext(wanted ? alarms() : AlarmResponse.getDefaultInstance()));
+        client,
+        () -> {
+          AlarmResponse none = AlarmResponse.getDefaultInstance();
+          AlarmResponse raised = request.getAlarm() == AlarmType.CORRUPT ? none : alarms();
+          if (request.getAction() == AlarmAction.GET) {
+            client.onNext(raised);
+          } else {
+            requireEnded(request.getMemberID(), raised);
+            client.onNext(none);
+          }
+        });
+  }
+
+  /// A client that disarms an alarm must not believe that writes are taken again.
+  private static void requireEnded(long member, AlarmResponse raised) {
+    if (raised.getAlarmsList().stream().anyMatch(alarm -> alarm.getMemberID() == member)) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription(
+              "the node is still full; delete keys and compact, and its alarm ends by itself")
+          .asRuntimeException();
+    }
   }
 
   private AlarmResponse alarms() {

@@ -16,11 +16,14 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RangeResponse;
+import io.raftctl.proto.v1.StatusReply;
+import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
+import io.raftctl.server.served.PeerAdmin;
 import io.raftctl.server.served.RequestException;
 import io.raftctl.server.served.ServedNode;
 import java.time.Duration;
@@ -86,6 +89,7 @@ public final class JsonGateway implements Routes {
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final KVGrpc.AsyncService kv;
   private final ServedNode served;
+  private final PeerAdmin peers;
   private final CallAccess access;
   private final Routes others;
 
@@ -97,11 +101,13 @@ public final class JsonGateway implements Routes {
       KVGrpc.AsyncService kv,
       List<BindableService> services,
       ServedNode served,
+      PeerAdmin peers,
       CallAccess access,
       Routes others) {
     this.access = access;
     this.kv = kv;
     this.served = served;
+    this.peers = peers;
     this.others = others;
     for (BindableService service : services) {
       for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
@@ -180,20 +186,27 @@ public final class JsonGateway implements Routes {
     call.start(messages);
   }
 
-  /// Checks whether a leader answers and this node has room.
+  /// Checks whether a leader answers, and whether both the leader and this node have room.
   ///
   /// @param mayBeFull whether a node without room is healthy too. Probes that restart an unhealthy
   ///   node ask for that, because a restart makes no room
   private void probe(boolean mayBeFull, Consumer<RouteResponse> done) {
     NodeStatus now = served.node().status();
     boolean hasRoom = mayBeFull || !(now.diskFull() || now.memoryFull());
-    if (!hasRoom || now.leader() == null) {
+    NodeId leader = now.leader();
+    if (!hasRoom || leader == null) {
       done.accept(health(false));
       return;
     }
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
+    CompletableFuture<Boolean> leaderIsFull =
+        mayBeFull || leader.equals(served.id())
+            ? CompletableFuture.completedFuture(false)
+            : CompletableFuture.supplyAsync(
+                () -> isFull(leader), task -> Thread.ofVirtual().name("health").start(task));
     var _ =
         answered
+            .thenCombine(leaderIsFull, (answers, isFull) -> answers && !isFull)
             .completeOnTimeout(false, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(healthy -> done.accept(health(healthy)));
     kv.range(
@@ -212,6 +225,11 @@ public final class JsonGateway implements Routes {
           @Override
           public void onCompleted() {}
         });
+  }
+
+  private boolean isFull(NodeId node) {
+    StatusReply status = peers.status(node).status();
+    return status != null && (status.getDiskFull() || status.getMemoryFull());
   }
 
   private static RouteResponse health(boolean healthy) {
