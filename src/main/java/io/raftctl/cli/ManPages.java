@@ -62,7 +62,8 @@ final class ManPages {
     int examples = footer.contains(EXAMPLES) ? footer.indexOf(EXAMPLES) : footer.size();
     page.append(".SH DESCRIPTION\n");
     page.append(text(String.join(" ", spec.usageMessage().description()))).append('\n');
-    for (String paragraph : String.join("\n", footer.subList(0, examples)).split("\n\\s*\n")) {
+    String details = String.join("\n", footer.subList(0, examples));
+    for (String paragraph : details.split("\n\\s*\n", -1)) {
       paragraph(page, paragraph.lines().filter(line -> !line.isBlank()).toList());
     }
 
