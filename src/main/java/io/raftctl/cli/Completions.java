@@ -46,7 +46,7 @@ final class Completions {
   private static final String BASH_START = "function _complete_raftctl() {\n";
 
   /// Bash splits `--endpoints=host:1` into five words, and picocli would count three of them as
-  /// parameters. This makes the two words `--endpoints host:1` of them.
+  /// parameters. This code joins them into two words: `--endpoints host:1`.
   private static final String BASH_JOIN_WORDS =
       """
         local word joined=() glue=

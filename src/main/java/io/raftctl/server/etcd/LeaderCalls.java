@@ -166,7 +166,7 @@ final class LeaderCalls {
     private final Permissions permissions = CallAccess.current();
     private final @Nullable RequestId id = WriteId.current();
 
-    /// Used by the thread `io`, and before that by the thread that begins the call.
+    /// Whether this is a later attempt. Only the thread `io` sets it.
     private boolean hasWaited;
 
     Call(Request<S, A> request, StreamObserver<A> client, Deadline deadline, boolean passedOn) {

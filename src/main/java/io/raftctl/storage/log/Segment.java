@@ -32,7 +32,7 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
   /// it, and each later write and sync goes through all blocks of such a unit.
   private static final int CHUNK = 32 << 10;
 
-  /// While a segment is filled, it is not synced more often than after this many bytes.
+  /// The fewest bytes between two syncs while a segment is filled.
   private static final int PIECE_BYTES_MIN = 1 << 20;
 
   String name() {
