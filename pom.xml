@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.raftctl</groupId>
   <artifactId>raftctl-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>raftctl-parent</name>
   <description>A durable Raft cluster to run, script, break and see</description>
