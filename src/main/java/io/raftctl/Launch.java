@@ -47,7 +47,7 @@ public final class Launch {
     }
     List<String> command = new ArrayList<>();
     command.add(new File(home, "bin/java").getPath());
-    command.addAll(Arrays.asList("-XX:+UseSerialGC", "-XX:-UsePerfData"));
+    command.add("-XX:-UsePerfData");
     command.addAll(Arrays.asList("-cp", System.getProperty("java.class.path")));
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add(Launch.class.getName());

@@ -1,15 +1,12 @@
 package io.raftctl.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.StandardOutput;
+import io.raftctl.process.RawText;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,10 +17,6 @@ import java.util.concurrent.locks.LockSupport;
 public final class Main {
   /// Java replaces bytes that are not text by this character.
   private static final char REPLACEMENT = '\uFFFD';
-
-  private static final String BYTES_ADVICE =
-      "for a value use 'raftctl put K --file FILE', and for a key 'raftctl txn' with putBase64,"
-          + " getBase64 or delBase64";
 
   /// Added to our exit codes if the launcher waits for them, so that it can tell them from Java's
   /// own.
@@ -62,32 +55,28 @@ public final class Main {
     Runtime.getRuntime().halt(LAUNCHER_CODE_OFFSET + ExitCode.FAILED.code());
   }
 
+  /// Reads the original bytes of the arguments if Java has replaced some of them.
   private static ExitCode run(Console console, List<String> arguments) {
     boolean replaced = arguments.stream().anyMatch(word -> word.indexOf(REPLACEMENT) >= 0);
-    return replaced && areAltered(arguments, console)
-        ? ExitCode.USAGE
-        : new Raftctl(console).run(arguments);
+    List<String> exact = replaced ? originalsOf(arguments) : arguments;
+    for (int i = 0; i < exact.size(); i++) {
+      if (!exact.get(i).equals(arguments.get(i)) && RawText.isText(exact.get(i))) {
+        return OutputOptions.report(console, arguments)
+            .misused(
+                "the locale does not allow all characters of the arguments", "set LC_ALL=C.UTF-8");
+      }
+    }
+    return new Raftctl(console).run(exact);
   }
 
-  /// Whether Java has not decoded the arguments as UTF-8, which is reported; false if the system
-  /// does not show the original bytes.
-  private static boolean areAltered(List<String> arguments, Console console) {
+  /// The arguments in [RawText]; unchanged if the system does not show the original bytes.
+  private static List<String> originalsOf(List<String> arguments) {
     try {
-      byte[] bytes = Files.readAllBytes(Path.of("/proc/self/cmdline"));
-      String line = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      if (line.endsWith("\0" + String.join("\0", arguments) + "\0")) {
-        return false;
-      }
-      OutputOptions.report(console, arguments)
-          .misused(
-              "the locale does not allow all characters of the arguments", "set LC_ALL=C.UTF-8");
-      return true;
-    } catch (CharacterCodingException e) {
-      OutputOptions.report(console, arguments)
-          .misused("an argument is not UTF-8 text", BYTES_ADVICE);
-      return true;
+      List<String> line = RawText.split(Files.readAllBytes(Path.of("/proc/self/cmdline")));
+      int first = line.size() - arguments.size();
+      return first < 0 ? arguments : line.subList(first, line.size());
     } catch (IOException e) {
-      return false;
+      return arguments;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.cli;
 
+import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
@@ -8,6 +9,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.client.Problem;
+import io.raftctl.process.RawText;
 import io.raftctl.repl.Nearest;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.storage.StorageException;
@@ -95,8 +97,20 @@ public final class Raftctl {
           : internalError(cause, early);
     }
     CommandSpec spec = parser.getCommandSpec();
+    for (String word : arguments.subList(0, arguments.size() - ChildCommand.wordCount(spec))) {
+      if (!RawText.isText(word)) {
+        return early.misused("an argument is not UTF-8 text", bytesAdvice(name));
+      }
+    }
     Console there = console.wording(ClusterOptions.of(spec).wording(console.wording()));
     return run(name, command, OutputOptions.report(there, spec));
+  }
+
+  private static String bytesAdvice(String command) {
+    return List.of("put", "get", "del", "cas", "submit").contains(command)
+        ? "for a value use 'raftctl put K --file FILE', and for a key 'raftctl txn' with putBase64,"
+            + " getBase64 or delBase64"
+        : "use a name in UTF-8";
   }
 
   /// The first argument that looks like an option, but is neither one of this command nor a number.

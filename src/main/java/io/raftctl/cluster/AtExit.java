@@ -16,12 +16,13 @@ public record AtExit(Thread work) {
     }
   }
 
-  /// Has no effect if the process is ending already.
-  public void unset() {
+  /// Returns false if the process is ending already, so that the action has started.
+  public boolean unset() {
     try {
       Runtime.getRuntime().removeShutdownHook(work);
+      return true;
     } catch (IllegalStateException e) {
-      // The action has started already.
+      return false;
     }
   }
 }

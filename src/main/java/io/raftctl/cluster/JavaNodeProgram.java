@@ -9,12 +9,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Runs `raftctl node` with the Java and the jar of this process.
 ///
 /// @param jvm options of the virtual machine
 public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
   private static final String CACHE_FLAG = "-XX:AOTCache=";
+
+  /// Java reads more options from these variables.
+  private static final List<String> JAVA_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  private static final Pattern COLLECTOR =
+      Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC");
 
   // Options for demos: all nodes start at once, beside a browser and an editor. A quick start and
   // little memory matter more than the last third of throughput, which the second compiler would
@@ -93,6 +102,9 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(jvm);
+    if (JAVA_VARIABLES.stream().map(System::getenv).anyMatch(JavaNodeProgram::choosesCollector)) {
+      words.removeIf(JavaNodeProgram::choosesCollector); // Java refuses two collectors.
+    }
     words.addAll(programOfThisProcess());
     words.add("node");
     words.addAll(List.of("--id", node.id(), "--cluster", cluster));
@@ -104,6 +116,10 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
       words.add("--exit-with-stdin");
     }
     return words;
+  }
+
+  private static boolean choosesCollector(@Nullable String options) {
+    return options != null && COLLECTOR.matcher(options).find();
   }
 
   private static List<String> programOfThisProcess() {

@@ -3,10 +3,12 @@ package io.raftctl.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.process.Caller;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Checks that the program for the state machine can be run, before any node starts. A node would
@@ -25,7 +27,8 @@ final class ProgramTrial {
   static void require(String command, Path directory) throws ClusterException {
     try {
       Process shell =
-          new ProcessBuilder("/bin/sh", "-c", command)
+          Caller.CURRENT
+              .applyTo(new ProcessBuilder("/bin/sh", "-c", command), Map.of())
               .directory(directory.toFile())
               .redirectInput(Redirect.from(new File("/dev/null")))
               .redirectErrorStream(true) // A command with 2>&1 writes the reason to its output.

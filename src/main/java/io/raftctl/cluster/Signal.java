@@ -2,6 +2,7 @@ package io.raftctl.cluster;
 
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// A signal of the operating system.
@@ -12,12 +13,13 @@ public enum Signal {
   TERM,
   USR1,
   USR2,
+  ALRM,
   KILL,
   STOP,
   CONT;
 
   /// Advice for a failed start of the shell that sends signals.
-  static final String SHELL_HINT =
+  public static final String SHELL_HINT =
       "check that /bin/sh is executable, and that this user may start more processes";
 
   /// Sends the signal. Returns false if the process has ended, or if the signal could not be sent.
@@ -31,6 +33,17 @@ public enum Signal {
       case KILL -> running.get().destroyForcibly();
       default -> sendByShell(process.pid());
     };
+  }
+
+  /// Sends the signal to those of the processes that run, if the system allows it.
+  public void sendTo(List<ProcessHandle> processes) {
+    for (ProcessHandle process : processes) {
+      try {
+        boolean _ = sendTo(ProcessIdentity.of(process));
+      } catch (ClusterException e) {
+        // No shell could be started.
+      }
+    }
   }
 
   /// Java can only end processes. The shell's `kill` can send all signals, and every system has it.

@@ -1,19 +1,14 @@
 package io.raftctl.repl;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.cluster.ProcessIdentity;
 import io.raftctl.cluster.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jline.utils.Signals;
 
 /// Forwards the signals of this process to a command that it runs.
-///
-/// This process continues after a signal, and can clean up once the command has ended. At Ctrl-C
-/// the command decides what happens: a program with a prompt of its own goes on.
 public final class PassedSignals {
   /// The positions of two fields in `/proc/self/stat`, counted after the name of the program: the
   /// process group, and the group that the terminal sends Ctrl-C to.
@@ -22,39 +17,48 @@ public final class PassedSignals {
   private static final int GROUP_OF_TERMINAL = 5;
 
   private final CompletableFuture<Process> command = new CompletableFuture<>();
-  private final Consumer<Process> end;
-
-  /// From now on, SIGINT, SIGTERM and SIGHUP do not end this process.
-  ///
-  /// @param end ends the command
-  public PassedSignals(Consumer<Process> end) {
-    this.end = end;
-    Signals.register("INT", this::interrupt);
-    Signals.register("TERM", this::terminate);
-    Signals.register("HUP", this::terminate);
-  }
 
   /// Sets the command that gets the signals, including those that came before its start.
   public void passTo(Process started) {
     command.complete(started);
   }
 
-  private void terminate() {
-    var _ = command.thenAccept(end);
+  /// From now on, SIGUSR1, SIGUSR2 and SIGALRM are for the command.
+  public void passUserSignals() {
+    for (Signal signal : List.of(Signal.USR1, Signal.USR2, Signal.ALRM)) {
+      Signals.register(signal.name(), () -> pass(signal));
+    }
+  }
+
+  /// From now on, SIGINT, SIGTERM and SIGHUP do not end this process, so it can clean up once the
+  /// command has ended. At Ctrl-C the command decides what happens: a program with a prompt of its
+  /// own goes on.
+  ///
+  /// @param end ends the command
+  public void passEndingSignals(Runnable end) {
+    Signals.register("INT", this::interrupt);
+    for (String signal : List.of("TERM", "HUP")) {
+      Signals.register(
+          signal,
+          () -> {
+            var _ = command.thenRun(end);
+          });
+    }
+  }
+
+  /// From now on, the signals that would stop this process, such as Ctrl-Z, run an action instead.
+  public void replaceStops(Runnable action) {
+    List.of("TSTP", "TTIN", "TTOU").forEach(signal -> Signals.register(signal, action));
   }
 
   private void interrupt() {
     if (!command.isDone() || !isInForeground()) {
-      var _ = command.thenAccept(this::interrupt);
+      pass(Signal.INT);
     }
   }
 
-  private void interrupt(Process process) {
-    try {
-      boolean _ = Signal.INT.sendTo(ProcessIdentity.of(process.toHandle()));
-    } catch (ClusterException e) {
-      end.accept(process);
-    }
+  private void pass(Signal signal) {
+    var _ = command.thenAccept(process -> signal.sendTo(List.of(process.toHandle())));
   }
 
   /// Whether a terminal sends Ctrl-C to this process. The command has got the same signal then, and

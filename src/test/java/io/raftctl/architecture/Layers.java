@@ -17,6 +17,7 @@ final class Layers {
   static {
     DIRECT.put("security", List.of());
     DIRECT.put("request", List.of("security"));
+    DIRECT.put("process", List.of());
     DIRECT.put("raft", List.of());
     DIRECT.put("storage", List.of("raft"));
     DIRECT.put("transport", List.of("raft"));
@@ -24,7 +25,7 @@ final class Layers {
     DIRECT.put("statemachine", List.of());
     DIRECT.put("statemachine.session", List.of("statemachine", "request"));
     DIRECT.put("statemachine.store", List.of("statemachine"));
-    DIRECT.put("statemachine.exec", List.of("statemachine"));
+    DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
     DIRECT.put("observation", List.of());
     DIRECT.put("junit", List.of());
     DIRECT.put(
@@ -48,7 +49,7 @@ final class Layers {
     DIRECT.put("proto", List.of());
     DIRECT.put("client", List.of("proto", "request"));
     DIRECT.put("client.store", List.of("client", "statemachine.store"));
-    DIRECT.put("cluster", List.of("client", "observation"));
+    DIRECT.put("cluster", List.of("client", "observation", "process"));
     DIRECT.put("benchmark", List.of("cluster"));
     DIRECT.put("repl", List.of("cluster"));
     DIRECT.put("scenario", List.of("repl", "simulation"));

@@ -116,14 +116,6 @@ class NodeEndToEndTest {
   }
 
   @Test
-  void commandGetsTheLocaleOfTheCaller() throws Exception {
-    startNode();
-    ProcessRun run =
-        shell.command("lock", "l", "--", "printenv", "LC_ALL").with("LC_ALL", "x.UTF-8").run();
-    assertThat(run).isEqualTo(new ProcessRun(0, "x.UTF-8\n", ""));
-  }
-
-  @Test
   void closedPipeIsNoError() throws Exception {
     startNode();
     String pipe = "seq 500 | sed s/^/incr\\ n\\ / | $RAFTCTL submit - | head -1";

@@ -14,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `dist/raftctl` with the real jar, and in a source tree with a fake `mvn`.
 class LauncherEndToEndTest extends InstalledLauncher {
@@ -181,6 +183,24 @@ class LauncherEndToEndTest extends InstalledLauncher {
       run.assertExit(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void variablesOfJavaMayChooseTheCollector(String variable) throws Exception {
+      ProcessRun run = raftctl("--version").with(variable, "-XX:+UseParallelGC").run();
+      run.assertExit(0);
+      assertThat(run.out()).startsWith("raftctl ");
+    }
+
+    @Test
+    void otherOptionsAreNotTakenForACollector() throws Exception {
+      ProcessRun run =
+          raftctl("node")
+              .with("RAFTCTL_JAVA_HOME", fakeJavaHome("echo \"$@\"").toString())
+              .with("RAFTCTL_JAVA_OPTS", "-XX:+UseContainerSupport -XX:MaxGCPauseMillis=50")
+              .run();
+      assertThat(run.out()).contains("-XX:+UseG1GC");
+    }
+
     @Test
     void javaOptionsAreSplitAtBlanks() throws Exception {
       Path java = fakeJavaHome("printf '%s\\n' \"$@\"");
@@ -207,7 +227,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     void compilerFitsTheCommand() throws Exception {
       Path java = fakeJavaHome("echo \"$@\"");
       for (String command : List.of("node", "bench")) {
-        ProcessRun run = raftctl("-v", command).with("RAFTCTL_JAVA_HOME", java.toString()).run();
+        ProcessRun run = raftctl(command).with("RAFTCTL_JAVA_HOME", java.toString()).run();
         assertThat(run.out()).contains("+UseG1GC").doesNotContain("TieredStopAtLevel");
         assertThat(run.out().contains("+UseTransparentHugePages"))
             .isEqualTo(Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage")));
@@ -306,6 +326,10 @@ class LauncherEndToEndTest extends InstalledLauncher {
     void writeFakeMaven() throws IOException {
       calls = temp.resolve("calls");
       Files.writeString(launcher.getParent().resolveSibling("raftctl.pom.xml"), "<project/>");
+      Path script = Path.of("src/build/first-run.sh");
+      Path copy = launcher.getParent().resolveSibling(script);
+      Files.createDirectories(copy.getParent());
+      Files.copy(JAR.getParent().resolveSibling(script), copy);
       mvn("echo call >>'" + calls + "'; sleep 0.5; cp '" + JAR + "' '" + launcher + ".jar'");
     }
 

@@ -2,10 +2,12 @@ package io.raftctl.cli.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.raftctl.process.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -16,9 +18,17 @@ final class CommandMark {
 
   private final String mark = UUID.randomUUID().toString();
 
-  /// Adds the mark to the environment of a command. The marks of outer commands stay.
-  void addTo(Map<String, String> environment) {
-    environment.merge(VARIABLE, mark, (outer, own) -> outer + "," + own);
+  /// The variables of a command, with the mark. The marks of outer commands stay.
+  Map<String, String> addedTo(Map<String, String> variables) {
+    String outer = Caller.CURRENT.variable(VARIABLE);
+    Map<String, String> marked = new TreeMap<>(variables);
+    marked.put(VARIABLE, outer.isEmpty() ? mark : outer + "," + mark);
+    return marked;
+  }
+
+  /// The text that the environment of each marked process contains.
+  String text() {
+    return mark;
   }
 
   /// The running processes that have the mark.

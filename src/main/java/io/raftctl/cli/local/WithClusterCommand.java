@@ -1,6 +1,7 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.command.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -112,18 +113,18 @@ public final class WithClusterCommand implements Subcommand {
 
   private int run(List<String> words, LocalCluster cluster, Report report)
       throws ClusterException, InterruptedException {
-    PassedSignals signals = new PassedSignals(ChildCommand::end);
-    Process process;
+    CommandRun run = new CommandRun();
+    PassedSignals signals = new PassedSignals();
+    signals.passUserSignals();
+    signals.passEndingSignals(run::end);
     try {
-      process =
-          ChildCommand.start(words, variables(cluster.description().endpoints()), report.console());
+      signals.passTo(
+          run.start(words, variables(cluster.description().endpoints()), report.console()));
     } catch (ClusterException e) {
       report.fail(e.problem());
-      return ChildCommand.exitCode(e);
+      return CommandRun.exitCode(e);
     }
-    signals.passTo(process);
-    int code = process.waitFor();
-    ChildCommand.awaitEnd(process); // After a signal, its children may still use the cluster.
+    int code = run.awaitEnd(); // After a signal, its children may still use the cluster.
     if (code != 0 && Boolean.TRUE.equals(keep.getValue())) {
       cluster.keep();
       report.failed(

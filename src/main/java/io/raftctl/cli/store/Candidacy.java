@@ -1,47 +1,40 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.command.CommandRun;
 import io.raftctl.client.store.Candidate;
-import org.jspecify.annotations.Nullable;
+import io.raftctl.cluster.AtExit;
 
-/// A candidate of this process. [#close] deletes the candidate's key. If a signal ends the process,
-/// the key is deleted too, but only after the command that relies on it was ended.
+/// A candidate of this process, and the command that relies on its key. [#close] deletes the key.
+/// If a signal ends the process, the key is deleted too, but only after the command was ended.
 final class Candidacy implements AutoCloseable {
   private final Candidate candidate;
-  private final Thread atExit = Thread.ofPlatform().unstarted(this::leaveAtExit);
-  private volatile @Nullable Process guarded;
+  private final CommandRun command = new CommandRun();
+  private final AtExit atExit = new AtExit("leave", this::leaveAtExit);
 
   Candidacy(Candidate candidate) {
     this.candidate = candidate;
-    Runtime.getRuntime().addShutdownHook(atExit);
+    boolean _ = atExit.set(); // Otherwise the command does not start, and the lease ends by itself.
   }
 
   Candidate candidate() {
     return candidate;
   }
 
-  /// Names the command that relies on the key.
-  void guards(Process command) {
-    guarded = command;
+  CommandRun command() {
+    return command;
   }
 
   /// Deletes the key once the command and all processes that it has started have ended.
   void leaveAtExit() {
-    Process command = guarded;
-    if (command != null) {
-      ChildCommand.end(command);
-    }
+    command.end();
     candidate.close();
   }
 
-  /// Deletes the key.
+  /// Deletes the key. The command must have ended.
   @Override
   public void close() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException e) {
-      return; // The hook deletes it.
+    if (atExit.unset()) {
+      candidate.close();
     }
-    candidate.close();
   }
 }

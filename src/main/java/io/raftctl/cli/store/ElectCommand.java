@@ -3,6 +3,7 @@ package io.raftctl.cli.store;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -47,6 +49,7 @@ public final class ElectCommand implements Subcommand {
   private final OptionSpec ttl =
       StoreOptions.ttl(
           "--ttl", "Elect another leader after this time if a host dies (default: 10s).");
+  private final OptionSpec onLost = OnLost.option("election");
 
   /// @param exit ends this process with an exit code of the command
   public ElectCommand(IntConsumer exit) {
@@ -61,9 +64,10 @@ public final class ElectCommand implements Subcommand {
             "Keep a command running on one of several hosts.",
             "",
             "Run the same line on each host. The command starts on the host that is elected. If",
-            "no node has answered for most of --ttl, or the lease was revoked, this host loses the",
-            "election: the command is killed, and the host takes part in the next one. When the",
-            "command ends by itself, elect ends with its exit code, and another host is elected.",
+            "no node has answered for most of --ttl, or its key or lease was deleted, this host",
+            "loses the election: the command is killed, and the host takes part in the next one.",
+            "When the command ends by itself, elect ends with its exit code, and another host is",
+            "elected.",
             "",
             "With --observe, the host cannot be elected. A command then gets the --value of the",
             "leader in RAFTCTL_LEADER and on its standard input.",
@@ -72,7 +76,7 @@ public final class ElectCommand implements Subcommand {
             "  raftctl elect scheduler --value \"$HOSTNAME\" -- sh -c 'echo elected'",
             "  raftctl elect scheduler --observe");
     spec.addPositional(name).addPositional(command.parameter());
-    return client.addTo(spec.addOption(observe).addOption(value).addOption(ttl));
+    return client.addTo(spec.addOption(observe).addOption(value).addOption(ttl).addOption(onLost));
   }
 
   @Override
@@ -81,9 +85,11 @@ public final class ElectCommand implements Subcommand {
     if (words.isEmpty() && !StoreOptions.isSet(observe)) {
       return report.misused("elect needs a command or --observe", "put a command after --");
     }
-    if (StoreOptions.isSet(observe) && (value.getValue() != null || ttl.getValue() != null)) {
+    if (StoreOptions.isSet(observe)
+        && Stream.of(value, ttl, onLost).anyMatch(it -> it.getValue() != null)) {
       return report.misused(
-          "--observe does not take --value or --ttl", "they are for hosts that can be elected");
+          "--observe does not take --value, --ttl or --on-lost",
+          "they are for hosts that can be elected");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
     if (StoreOptions.isSet(observe)) {
@@ -95,7 +101,7 @@ public final class ElectCommand implements Subcommand {
       try (Candidacy candidacy = new Candidacy(candidate(store))) {
         wasCandidate = true;
         candidacy.candidate().awaitVictory(null);
-        code = new GuardedCommand(GuardedCommand.KILL).run(words, candidacy, report);
+        code = lead(words, candidacy, report);
       } catch (ClusterException e) {
         boolean isTemporary =
             e.problem().code() == ErrorCode.UNAVAILABLE
@@ -112,6 +118,17 @@ public final class ElectCommand implements Subcommand {
       exit.accept(code.getAsInt());
     }
     return ExitCode.DONE;
+  }
+
+  /// Runs the command of the elected host.
+  ///
+  /// @return its exit code; empty if the host takes part in the next election
+  private OptionalInt lead(List<String> words, Candidacy candidacy, Report report)
+      throws ClusterException, InterruptedException {
+    OnLost action = OnLost.of(onLost);
+    String warning = "this host no longer leads '" + name.getValue() + "'";
+    GuardedCommand.End end = new GuardedCommand(candidacy, action).run(words, warning, report);
+    return end.lost() && !action.ignores() ? OptionalInt.empty() : OptionalInt.of(end.exitCode());
   }
 
   /// Makes this host a candidate.
@@ -161,7 +178,7 @@ public final class ElectCommand implements Subcommand {
       Map<String, String> variables = new TreeMap<>();
       WatchCommand.add("RAFTCTL_LEADER", leader.value(), variables);
       variables.put("RAFTCTL_FENCE", String.valueOf(leader.createRevision()));
-      ChildCommand.runFor(
+      CommandRun.runFor(
           "after an election",
           "correct it, and start again",
           words,

@@ -1,111 +1,121 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.command.CommandRun;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
-import io.raftctl.cluster.ProcessIdentity;
 import io.raftctl.cluster.Signal;
-import java.io.IOException;
+import io.raftctl.repl.PassedSignals;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.OptionSpec;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
-/// Runs a command for a client that holds a lock or has won an election.
-///
-/// The client's key may be lost while the command runs. For a lock, `--on-lost` chooses what then
-/// happens to the command. For an election, the command is killed.
+/// Runs a command for a client that holds a lock or has won an election, and does what `--on-lost`
+/// says as soon as the client's key is lost.
 final class GuardedCommand {
-  static final String KILL = "kill";
-  private static final String IGNORE = "ignore";
-  private static final String SIGNAL = "signal:";
-  private static final List<String> SIGNALS =
-      List.of("HUP", "INT", "QUIT", "TERM", "USR1", "USR2", "STOP", "KILL");
+  /// The time in which a program such as an editor restores the terminal after Ctrl-Z.
+  private static final long STOP_DELAY_NANOS = 200_000_000;
 
-  private static final long CHECK_MILLIS = 100;
+  private final Candidate candidate;
+  private final CommandRun command;
+  private final OnLost onLost;
+  private final AtomicBoolean suspended = new AtomicBoolean();
 
-  private final String onLost;
+  /// Whether the command has ended. A later loss has no effect.
+  private boolean over;
 
-  /// Whether the loss of the key was noticed while the command ran. A slow renewal of the lease may
-  /// still succeed afterwards, but `--on-lost` has already taken effect.
+  /// Whether `--on-lost` has taken effect.
   private boolean lost;
 
-  /// @param onLost the value of [#option]
-  GuardedCommand(String onLost) {
+  /// The end of a command.
+  ///
+  /// @param exitCode the exit code that a shell would return, also if the command cannot be run
+  /// @param lost whether the key was lost while the command ran
+  record End(int exitCode, boolean lost) {}
+
+  GuardedCommand(Candidacy candidacy, OnLost onLost) {
+    this.candidate = candidacy.candidate();
+    this.command = candidacy.command();
     this.onLost = onLost;
-  }
-
-  /// `--on-lost`.
-  static OptionSpec option() {
-    return OptionSpec.builder("--on-lost")
-        .type(String.class)
-        .converters((ITypeConverter<String>) GuardedCommand::parse)
-        .completionCandidates(List.of(KILL, SIGNAL + "TERM", IGNORE))
-        .paramLabel("ACTION")
-        .defaultValue(KILL)
-        .description(
-            "What to do with the command if the lock is lost: kill, signal:NAME or ignore"
-                + " (default: kill).")
-        .build();
-  }
-
-  private static String parse(String text) {
-    boolean known =
-        text.equals(KILL)
-            || text.equals(IGNORE)
-            || (text.startsWith(SIGNAL) && SIGNALS.contains(text.substring(SIGNAL.length())));
-    if (!known) {
-      throw new IllegalArgumentException(
-          "'%s' is not an action; use kill, ignore, or signal: with one of %s"
-              .formatted(text, String.join(", ", SIGNALS)));
-    }
-    return text;
   }
 
   /// Runs the command until it ends.
   ///
-  /// @return its exit code, or the exit code that a shell would return if the command cannot be
-  ///   run; empty if the command was killed because the key was lost
-  OptionalInt run(List<String> words, Candidacy candidacy, Report report)
-      throws ClusterException, IOException, InterruptedException {
-    Candidate candidate = candidacy.candidate();
+  /// @param warning the text that reports a loss
+  End run(List<String> words, String warning, Report report)
+      throws ClusterException, InterruptedException {
     Map<String, String> variables =
         Map.of(
             "RAFTCTL_FENCE", String.valueOf(candidate.fence()),
             "RAFTCTL_LOCK_KEY", candidate.key().text());
-    Process process;
-    try {
-      process = ChildCommand.start(words, variables, report.console());
-    } catch (ClusterException e) {
-      report.fail(e.problem());
-      return OptionalInt.of(ChildCommand.exitCode(e));
+    PassedSignals signals = new PassedSignals();
+    signals.passUserSignals();
+    signals.replaceStops(this::suspend);
+    try (Watchdog watchdog = new Watchdog(onLost, command.mark())) {
+      Process process;
+      try {
+        process = command.start(words, variables, report.console());
+      } catch (ClusterException e) {
+        report.fail(e.problem());
+        return new End(CommandRun.exitCode(e), false);
+      }
+      watchdog.guard(process);
+      signals.passTo(process);
+      Runnable lose = () -> lose(process, warning, report);
+      Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(lose));
+      try {
+        int exitCode = command.awaitEnd();
+        if (candidate.isLost()) {
+          lose.run(); // The guard may not have run since this process was continued.
+        }
+        return end(exitCode);
+      } finally {
+        guard.interrupt();
+      }
     }
-    candidacy.guards(process);
-    while (!process.waitFor(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
-      if (lost || !candidate.isLost()) {
-        continue;
-      }
-      lost = true;
-      if (onLost.equals(KILL)) {
-        ChildCommand.kill(process);
-        process.waitFor();
-        return OptionalInt.empty();
-      }
-      if (!onLost.equals(IGNORE)) {
-        boolean _ =
-            Signal.valueOf(onLost.substring(SIGNAL.length()))
-                .sendTo(ProcessIdentity.of(process.toHandle()));
-      }
-    }
-    lost |= candidate.isLost();
-    return OptionalInt.of(process.exitValue());
   }
 
-  /// Whether the key was lost before the command ended.
-  boolean lost() {
-    return lost;
+  private void afterLoss(Runnable action) {
+    try {
+      candidate.awaitLoss();
+      action.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // The command has ended.
+    }
+  }
+
+  private synchronized End end(int exitCode) {
+    over = true;
+    return new End(exitCode, lost);
+  }
+
+  private synchronized void lose(Process process, String warning, Report report) {
+    if (over || lost) {
+      return;
+    }
+    lost = true;
+    Signal signal = onLost.signal();
+    if (onLost.kills()) {
+      command.kill();
+    } else if (signal != null) {
+      signal.sendTo(List.of(process.toHandle()));
+    }
+    report.warn("lost", warning);
+  }
+
+  /// Stops the command together with this process, which renews no lease while it is stopped.
+  private void suspend() {
+    if (suspended.getAndSet(true)) {
+      return;
+    }
+    LockSupport.parkNanos(STOP_DELAY_NANOS);
+    List<ProcessHandle> processes = command.processes();
+    Signal.STOP.sendTo(processes);
+    Signal.STOP.sendTo(List.of(ProcessHandle.current())); // Returns after SIGCONT.
+    suspended.set(false);
+    if (!(candidate.isLost() && onLost.kills())) {
+      Signal.CONT.sendTo(processes);
+    }
   }
 }

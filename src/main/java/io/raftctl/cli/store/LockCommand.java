@@ -33,7 +33,7 @@ public final class LockCommand implements Subcommand {
   private final OptionSpec ttl =
       StoreOptions.ttl(
           "--ttl", "The lock is free after this time if this host dies (default: 10s).");
-  private final OptionSpec onLost = GuardedCommand.option();
+  private final OptionSpec onLost = OnLost.option("lock");
 
   /// @param exit ends this process with an exit code of the command
   public LockCommand(IntConsumer exit) {
@@ -48,8 +48,9 @@ public final class LockCommand implements Subcommand {
             "Run a command that no other host may run at the same time.",
             "",
             "The exit code is that of the command, or 123 if it was killed because the lock was",
-            "lost: no node has answered for most of --ttl, or the lease was revoked. The command",
-            "gets a number in RAFTCTL_FENCE that is higher than that of each earlier holder.",
+            "lost: no node has answered for most of --ttl, or its key or lease was deleted. The",
+            "command gets a number in RAFTCTL_FENCE that is higher than that of each earlier",
+            "holder.",
             "",
             "With --wait, exit code 1 can also mean that the lock was not free in time.",
             "",
@@ -78,11 +79,10 @@ public final class LockCommand implements Subcommand {
             "the lock '" + name.getValue() + "' is not free",
             "try again, or give a longer --wait");
       }
-      GuardedCommand guarded = new GuardedCommand(onLost.getValue());
-      code = guarded.run(words, candidacy, report).orElse(LOST);
-      if (guarded.lost()) {
-        report.warn("lost", "the lock '" + name.getValue() + "' was lost");
-      }
+      OnLost action = OnLost.of(onLost);
+      String warning = "the lock '" + name.getValue() + "' was lost";
+      GuardedCommand.End end = new GuardedCommand(candidacy, action).run(words, warning, report);
+      code = end.lost() && action.kills() ? LOST : end.exitCode();
     }
     if (code != 0) {
       exit.accept(code);

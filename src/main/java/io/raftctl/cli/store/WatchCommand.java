@@ -3,6 +3,7 @@ package io.raftctl.cli.store;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -84,7 +85,7 @@ public final class WatchCommand implements Subcommand {
           if (words.isEmpty()) {
             KeyText.change(change, many, report);
           } else {
-            ChildCommand.runFor(
+            CommandRun.runFor(
                 "at revision " + change.modRevision(),
                 "repeat this change with --from " + change.modRevision(),
                 words,

@@ -30,6 +30,7 @@ public final class Candidate implements AutoCloseable {
   private final Leases leases;
   private final String name;
   private final long lease;
+  private final Duration ttl;
   private final LeaseKeeper keeper;
 
   /// The key of this candidate, and the revision that created it.
@@ -55,6 +56,7 @@ public final class Candidate implements AutoCloseable {
     this.store = store;
     this.leases = new Leases(store);
     this.name = name;
+    this.ttl = ttl;
     long begin = System.nanoTime();
     this.lease = leases.grant(ttl);
     this.keeper = new LeaseKeeper(leases, lease, ttl, begin);
@@ -160,9 +162,9 @@ public final class Candidate implements AutoCloseable {
       try {
         StoreClient.Pairs now = store.read(Request.Range.of(all(name)), false);
         List<KeyValue> keys = now.pairs();
-        if (isLost() || keys.stream().noneMatch(it -> it.key().equals(key))) {
+        if (isLost() || keys.stream().noneMatch(this::isOwn)) {
           return ClusterException.unavailable(
-              "the lease ended during the wait", "the cluster may be overloaded; try again");
+              "the key was deleted during the wait, or its lease ended", "try again");
         }
         KeyValue older =
             keys.stream()
@@ -198,6 +200,19 @@ public final class Candidate implements AutoCloseable {
           }
         }
       }
+    }
+  }
+
+  /// Whether a key is this candidate's. It is not after its deletion, or after a put that gives it
+  /// another lease.
+  private boolean isOwn(KeyValue pair) {
+    return pair.key().equals(key) && pair.createRevision() == revision && pair.lease() == lease;
+  }
+
+  /// Waits until the key of this winner may be gone.
+  public void awaitLoss() throws InterruptedException {
+    try (KeyGuard _ = new KeyGuard(store, key, this::isOwn, ttl.dividedBy(3), keeper::lose)) {
+      keeper.awaitLoss();
     }
   }
 

@@ -2,6 +2,8 @@ package io.raftctl.client.store;
 
 import io.raftctl.client.ClusterException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /// Renews a lease on a thread of its own, and knows until when it certainly exists.
 ///
@@ -15,6 +17,9 @@ final class LeaseKeeper implements AutoCloseable {
   private final long lease;
   private final Duration ttl;
   private final Thread thread;
+
+  /// Reaches 0 once the lease may have ended. A late renewal does not change that.
+  private final CountDownLatch loss = new CountDownLatch(1);
 
   private volatile long end;
   private volatile boolean closed;
@@ -41,7 +46,22 @@ final class LeaseKeeper implements AutoCloseable {
 
   /// Whether the lease may have ended.
   boolean isLost() {
-    return end - System.nanoTime() <= 0;
+    if (end - System.nanoTime() <= 0) {
+      lose();
+    }
+    return loss.getCount() == 0;
+  }
+
+  /// Gives the lease up.
+  void lose() {
+    loss.countDown();
+  }
+
+  /// Waits until [#isLost] holds.
+  void awaitLoss() throws InterruptedException {
+    while (!isLost()) {
+      var _ = loss.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
   }
 
   /// Renews the lease a third of its time after the begin of the last successful request. A slow
@@ -53,8 +73,11 @@ final class LeaseKeeper implements AutoCloseable {
         long asked = System.nanoTime();
         Duration pause = PAUSE;
         try {
-          boolean exists = leases.renew(lease) > 0;
-          end = exists ? endAfter(asked) : asked;
+          if (leases.renew(lease) > 0 && !isLost()) {
+            end = endAfter(asked);
+          } else {
+            lose();
+          }
           pause = thirdAfter(asked);
         } catch (ClusterException e) {
           // Tried again until the time is over.

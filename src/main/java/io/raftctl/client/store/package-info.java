@@ -7,6 +7,7 @@
 ///
 /// StoreClient -> LongRead: reads any number of keys in parts
 /// Candidate -> LeaseKeeper: renews the lease of its key
+///           -> KeyGuard: notices that the key is gone
 /// ```
 ///
 /// Read [io.raftctl.client.store.StoreClient] first.

@@ -1,10 +1,12 @@
 package io.raftctl.statemachine.exec;
 
+import io.raftctl.process.UserProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -82,11 +84,10 @@ final class Program implements AutoCloseable {
   ///
   /// @param log takes the program's standard error, line by line
   static Program start(ExecSettings settings, Consumer<String> log) throws ProgramEndedException {
-    ProcessBuilder builder = new ProcessBuilder(List.of("sh", "-c", settings.command()));
-    CallersLocale.restore(builder.environment());
-    builder.environment().put("RAFTCTL_NODE", settings.node());
+    UserProgram script =
+        UserProgram.ofScript(settings.command(), Map.of("RAFTCTL_NODE", settings.node()));
     try {
-      Program program = new Program(builder.start(), log);
+      Program program = new Program(script.startWithPipes(), log);
       program.errorReader.start();
       return program;
     } catch (IOException e) {

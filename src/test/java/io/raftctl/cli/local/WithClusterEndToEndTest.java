@@ -78,6 +78,15 @@ class WithClusterEndToEndTest {
 
   @Test
   @LongRun
+  void nodesRunIfAVariableOfJavaChoosesTheCollector() throws Exception {
+    order("-n", "1", "--", "true")
+        .with("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")
+        .run()
+        .assertExit(0);
+  }
+
+  @Test
+  @LongRun
   void commandThatCannotRunHasTheExitCodesOfShells() throws Exception {
     ProcessRun missing = order("-n", "1", "--", "no-such-program").run();
     missing.assertExit(127);

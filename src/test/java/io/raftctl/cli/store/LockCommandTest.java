@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
@@ -36,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Runs `lock` and `elect` against a node. Each test has a lock of its own.
@@ -186,11 +187,104 @@ class LockCommandTest {
     Await.until("the child has ended", () -> !child.isAlive());
   }
 
+  /// The lease is so long that only the watch of the key can report these losses.
+  @ParameterizedTest
+  @ValueSource(strings = {"del KEY", "put KEY other", "lease revoke LEASE"})
+  void holderLearnsOfTheLossAtOnce(String change) throws Exception {
+    String name = "n" + change.split(" ")[0];
+    String script = "touch " + name + "; sleep 600";
+    CompletableFuture<End> run = start(() -> lock(name, "--ttl", "1h", "--", "sh", "-c", script));
+    awaitFile(name);
+    String key = keys(name + "/").getFirst();
+    String lease = key.substring(name.length() + 1);
+    store.shell.run(change.replace("KEY", key).replace("LEASE", lease).split(" "));
+
+    assertThat(run.get()).isEqualTo(new End(123, "raftctl: the lock '" + name + "' was lost\n"));
+  }
+
+  /// A node that is cut off from the others reports no changes.
+  @Test
+  void lossIsNoticedWithoutAWatch() throws Exception {
+    String address = "http://" + store.endpoint();
+    CountDownLatch watching = new CountDownLatch(1);
+    try (HttpClient http = HttpClient.newHttpClient();
+        ScriptedNode node =
+            ScriptedNode.start(
+                request -> {
+                  if (request.target().endsWith("/watch")) {
+                    watching.countDown();
+                  }
+                  return forward(http, address, request);
+                })) {
+      String endpoint = node.endpoint().toString();
+      CompletableFuture<End> run =
+          start(
+              () ->
+                  lock(
+                      "o",
+                      "-e",
+                      endpoint,
+                      "--timeout",
+                      "10m",
+                      "--ttl",
+                      "3s",
+                      "--",
+                      "sleep",
+                      "600"));
+      watching.await();
+      store.shell.run("del", "o/", "--prefix");
+
+      assertThat(run.get()).isEqualTo(new End(123, "raftctl: the lock 'o' was lost\n"));
+    }
+  }
+
+  /// A leader of etcd's clients may announce another value with its own lease.
+  @Test
+  void newValueAndCompactionDoNotEndTheLock() throws Exception {
+    String script = "touch p; until [ -e p-go ]; do sleep 0.05; done";
+    CompletableFuture<End> run = start(() -> lock("p", "--", "sh", "-c", script));
+    awaitFile("p");
+    String key = keys("p/").getFirst();
+    store.shell.run("put", key, "other", "--lease", key.substring(2));
+    String written = store.shell.run("put", "p-other", "1", "--if-absent", "-o", "json").out();
+    String revision = written.replaceAll("(?s).*\"revision\":([0-9]+).*", "$1");
+    assertThat(store.shell.run("compact", revision).code()).isEqualTo(ExitCode.DONE);
+    assertThat(lock("p", "--wait", "300ms", "--", "true").code()).isEqualTo(1);
+    Files.createFile(folder.resolve("p-go"));
+
+    assertThat(run.get()).isEqualTo(new End(0, ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "signal:TERM"})
+  void leaderThatLosesItsKeyStandsAgain(String action) throws Exception {
+    String name = "q" + action.length();
+    String script = "[ ! -e NAME ] || exit 9; touch NAME; exec sleep 600".replace("NAME", name);
+    CompletableFuture<End> run =
+        start(() -> run(ElectCommand::new, name, "--on-lost", action, "--", "sh", "-c", script));
+    awaitFile(name);
+    store.shell.run("del", name + "/", "--prefix");
+
+    assertThat(run.get())
+        .isEqualTo(new End(9, "raftctl: this host no longer leads '" + name + "'\n"));
+  }
+
+  @Test
+  void lockEndsWithTheCommandAndLeavesItsBackgroundAlone() throws Exception {
+    assertThat(lock("r", "--", "sh", "-c", "sleep 60 >/dev/null 2>&1 & echo $! >r"))
+        .isEqualTo(new End(0, ""));
+    ProcessHandle child = ProcessHandle.of(Long.parseLong(file("r"))).orElseThrow();
+
+    assertThat(lock("r", "--wait", "1ms", "--", "true")).isEqualTo(new End(0, ""));
+    assertThat(child.info().command()).as("it still runs").isPresent();
+    child.destroy();
+  }
+
   /// The lease is renewed in time, but the answer comes only after the command got its signal. The
   /// command ends a little later, when the client knows the answer.
   @Test
   void lossIsReportedEvenIfALateAnswerRenewsTheLease() throws Exception {
-    String address = "http://" + store.shell.env().get(Endpoints.VARIABLE);
+    String address = "http://" + store.endpoint();
     String script =
         "trap 'touch m-lost; sleep 0.2; exit 7' TERM; touch m; while :; do sleep 0.05; done";
     try (HttpClient http = HttpClient.newHttpClient();
@@ -210,7 +304,11 @@ class LockCommandTest {
     }
   }
 
+  /// Passes all requests on, except watches.
   private static Reply forward(HttpClient http, String address, ScriptedNode.Request request) {
+    if (request.target().endsWith("/watch")) {
+      return new Reply.Close();
+    }
     String[] target = request.target().split(" ");
     HttpRequest copy =
         HttpRequest.newBuilder(URI.create(address + target[1]))
@@ -299,12 +397,12 @@ class LockCommandTest {
     String program =
         "exec 2>/dev/null; trap 'sleep 0.5; touch k-clean; exit' TERM; touch k;"
             + " while :; do sleep 0.05; done";
-    Process shell =
-        ChildCommand.start(
+    candidacy
+        .command()
+        .start(
             List.of("sh", "-c", "sh -c \"$PROGRAM\"; true"), Map.of("PROGRAM", program), console);
-    candidacy.guards(shell);
     awaitFile("k");
-    CompletableFuture<Void> hook = CompletableFuture.runAsync(() -> ChildCommand.end(shell));
+    CompletableFuture<Void> hook = CompletableFuture.runAsync(candidacy.command()::end);
     candidacy.leaveAtExit();
 
     assertThat(folder.resolve("k-clean")).exists();

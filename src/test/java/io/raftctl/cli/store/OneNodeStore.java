@@ -50,6 +50,11 @@ public final class OneNodeStore implements AutoCloseable {
     Await.until("the node leads", () -> shell.run("status").code() == ExitCode.DONE);
   }
 
+  /// The address of the node.
+  public String endpoint() {
+    return shell.env().get(Endpoints.VARIABLE);
+  }
+
   public Shell shell() {
     return shell;
   }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The command that runs `raftctl`.
 ///
@@ -23,7 +24,6 @@ record RaftctlCommand(List<String> command) {
           "-Xss512k",
           "-XX:TieredStopAtLevel=1",
           "-XX:CompileThresholdScaling=10", // Most clusters end before more compiled code pays.
-          "-XX:+UseSerialGC",
           "-XX:-UsePerfData",
           "-XX:+ExitOnOutOfMemoryError",
           "-Xlog:disable",
@@ -44,9 +44,20 @@ record RaftctlCommand(List<String> command) {
     List<String> command = new ArrayList<>();
     command.add(java.folder().resolve("bin/java").toString());
     command.addAll(JVM);
+    if (!choosesCollector(environment)) {
+      command.add("-XX:+UseSerialGC");
+    }
     new StartupCache(jar, java, environment).option().ifPresent(command::add);
     command.addAll(List.of("-jar", jar.toString()));
     return new RaftctlCommand(List.copyOf(command));
+  }
+
+  /// Whether one of Java's own variables chooses a collector. Java refuses a second one.
+  private static boolean choosesCollector(Map<String, String> environment) {
+    return Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+        .map(name -> environment.getOrDefault(name, ""))
+        .anyMatch(
+            it -> it.matches("(?s).*-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC.*"));
   }
 
   private static Path jar(Map<String, String> environment) {

@@ -20,6 +20,7 @@ record StartupCache(Path jar, JavaHome java, Map<String, String> environment) {
       """
       trap '' HUP INT
       umask 077
+      unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
       lock=$3.lock
       mkdir -p -- "${3%/*}" || exit
       if ! mkdir -- "$lock"; then

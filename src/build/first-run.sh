@@ -1,0 +1,46 @@
+# Builds the jar at the first run in a clone. dist/raftctl reads this file, and provides `die` and the
+# variables root, here, jar and java_home.
+#
+# If several first runs start at once, one builds and the others wait. The lock contains the process id
+# of its owner. If the owner is dead, the run that can create a mark for that id takes over the lock.
+# That run can die before it writes its own id. After a power failure the id can be missing, or belong
+# to another process. So a lock is also taken over if it has had no living owner for two minutes, or is
+# an hour old.
+build_once() {
+  lock=$here/build.lock log=$here/build.log
+  command -v mvn >/dev/null || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
+  waited=
+  until mkdir -- "$lock" 2>/dev/null; do
+    [ -d "$lock" ] || [ -w "$here" ] || die "not built yet, and the folder $here is not writable"
+    mark=old-$(ls -- "$lock" 2>/dev/null | wc -l) # Before the age, which each mark resets.
+    owner=
+    if [ -r "$lock/owner" ]; then read -r owner <"$lock/owner" || :; fi
+    minutes=2
+    if [ -n "$owner" ] && kill -0 "$owner" 2>/dev/null; then minutes=60; fi
+    if [ -n "$owner" ] && [ "$minutes" = 2 ] && [ ! -d "$lock/after-$owner" ]; then
+      mark=after-$owner
+    elif [ -z "$(find "$lock" -prune -mmin "+$minutes" 2>/dev/null)" ]; then
+      mark=
+    fi
+    if [ -n "$mark" ] && mkdir -- "$lock/$mark" 2>/dev/null; then break; fi
+    [ -n "$waited" ] || echo 'raftctl: waiting for another run that builds raftctl …' >&2
+    waited=yes
+    sleep 1
+    if [ -f "$jar" ] && [ ! -d "$lock" ]; then return; fi
+  done
+  trap 'rm -rf -- "$lock"; exit 130' HUP INT TERM
+  echo $$ >"$lock/owner"
+  if [ ! -f "$jar" ]; then
+    echo 'raftctl: building raftctl, once …' >&2
+    # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
+    if ! JAVA25_HOME=$java_home mvn -B -q -f "$root/raftctl.pom.xml" -Dquick -Dmaven.test.skip=true package \
+      >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
+      cat -- "$log" >&2
+      rm -rf -- "$lock"
+      die "the build failed; its output, above, is kept in $log"
+    fi
+    rm -f -- "$log"
+  fi
+  rm -rf -- "$lock"
+  trap - HUP INT TERM
+}

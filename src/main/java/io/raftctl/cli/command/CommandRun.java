@@ -1,0 +1,183 @@
+package io.raftctl.cli.command;
+
+import io.raftctl.cli.terminal.Console;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.cluster.AtExit;
+import io.raftctl.process.StartFailure;
+import io.raftctl.process.UserProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One run of a user's command, with all processes that it starts.
+///
+/// If a signal ends this process first, the command is [ended][#end]. Any thread may call.
+public final class CommandRun {
+  /// The time that a command has to end by itself after a signal.
+  private static final int END_SECONDS_MAX = 5;
+
+  // The exit codes of shells.
+  private static final int NOT_EXECUTABLE = 126;
+  private static final int NOT_FOUND = 127;
+
+  /// The maximum number of times that [#kill] looks for processes that were started meanwhile.
+  private static final int KILL_ROUNDS_MAX = 10;
+
+  private final CommandMark mark = new CommandMark();
+  private final AtExit atExit = new AtExit("end-command", this::end);
+  private volatile @Nullable Process process;
+
+  /// Whether [#end] was called. The command does not start afterwards.
+  private boolean ended;
+
+  /// Runs a command for an event, and waits until it ends.
+  ///
+  /// @param event the event, as the error names it
+  /// @param advice what to do after a failure
+  /// @param input the standard input of the command. The command reads it from a temporary file, so
+  ///   it is complete even if raftctl is killed
+  /// @throws ClusterException if the command cannot be run, or fails
+  public static void runFor(
+      String event,
+      String advice,
+      List<String> words,
+      byte[] input,
+      Map<String, String> variables,
+      Console console)
+      throws ClusterException, InterruptedException {
+    CommandRun run = new CommandRun();
+    try {
+      Path file = Files.createTempFile("raftctl-", ".input");
+      try {
+        Files.write(file, input);
+        var _ = run.start(words, variables, file, console);
+      } finally {
+        Files.delete(file); // The command has opened it.
+      }
+    } catch (ClusterException e) {
+      throw ClusterException.local(event + ": " + e.problem().message(), advice);
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "%s: cannot write the command's input to a temporary file: %s"
+              .formatted(event, FileErrors.reason(e)),
+          advice);
+    }
+    int code = run.awaitEnd();
+    if (code != 0) {
+      throw ClusterException.local(
+          "the command failed with exit code %d %s".formatted(code, event), advice);
+    }
+  }
+
+  /// Starts the command with the streams of this process.
+  ///
+  /// @param variables added to the environment; an empty value removes a variable
+  /// @throws ClusterException if it cannot be run. [#exitCode] has the exit code for that
+  public Process start(List<String> words, Map<String, String> variables, Console console)
+      throws ClusterException {
+    return start(words, variables, null, console);
+  }
+
+  private synchronized Process start(
+      List<String> words, Map<String, String> variables, @Nullable Path input, Console console)
+      throws ClusterException {
+    if (ended || !atExit.set()) {
+      throw ClusterException.local("the command was not run, because raftctl got a signal", "");
+    }
+    console.out().flush(); // So that its output comes after ours.
+    try {
+      Process started =
+          new UserProgram(words, mark.addedTo(variables), console.directory()).start(input);
+      process = started;
+      return started;
+    } catch (IOException e) {
+      atExit.unset();
+      ClusterException failure =
+          ClusterException.local(
+              "cannot run '%s': %s".formatted(words.getFirst(), e.getMessage()),
+              "check that the program exists and may be run");
+      failure.initCause(e);
+      throw failure;
+    }
+  }
+
+  /// The exit code that a shell returns if it cannot run a command.
+  ///
+  /// @param failure thrown by [#start]
+  public static int exitCode(ClusterException failure) {
+    return failure.getCause() instanceof StartFailure e && e.isMissing()
+        ? NOT_FOUND
+        : NOT_EXECUTABLE;
+  }
+
+  /// The text that the environment of each process of the command contains.
+  public String mark() {
+    return mark.text();
+  }
+
+  /// Waits for the started command, and returns its exit code. If [#end] was called, it also waits
+  /// for the processes that the command has started.
+  public int awaitEnd() throws InterruptedException {
+    int code = Objects.requireNonNull(process).waitFor();
+    synchronized (this) { // A call of `end` holds this monitor until it is over.
+      atExit.unset();
+      return code;
+    }
+  }
+
+  /// The command and all running processes that it has started. Parents come before their children.
+  public List<ProcessHandle> processes() {
+    Process command = process;
+    Stream<ProcessHandle> tree =
+        command == null || !command.isAlive()
+            ? Stream.empty()
+            : Stream.concat(Stream.of(command.toHandle()), command.descendants());
+    return Stream.concat(tree, mark.processes()).distinct().toList();
+  }
+
+  /// Sends SIGTERM to the command and to all processes that it has started. Kills them if some
+  /// still run after [#END_SECONDS_MAX] seconds. A second call only waits for the end of the first.
+  ///
+  /// A shell does not pass the signal on to the program that it runs: it ends at once, or with a
+  /// trap after that program. So that program gets the signal, too.
+  public synchronized void end() {
+    if (ended) {
+      return;
+    }
+    ended = true;
+    List<ProcessHandle> all = processes();
+    all.forEach(ProcessHandle::destroy);
+    CompletableFuture<?>[] ends =
+        all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new);
+    try {
+      CompletableFuture.allOf(ends).get(END_SECONDS_MAX, TimeUnit.SECONDS);
+      return;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // Some of them still run.
+    }
+    kill();
+    all.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /// Kills the command and all that it has started.
+  public void kill() {
+    boolean isLeft = true;
+    for (int round = 0; isLeft && round < KILL_ROUNDS_MAX; round++) {
+      List<ProcessHandle> all = processes();
+      all.forEach(ProcessHandle::destroyForcibly);
+      isLeft = !all.isEmpty();
+    }
+  }
+}

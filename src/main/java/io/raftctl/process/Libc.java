@@ -1,0 +1,89 @@
+package io.raftctl.process;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.util.Arrays;
+import java.util.List;
+
+/// Calls functions of the C library of Linux, with memory that lasts until [#close].
+///
+/// All calls share one method handle with six integer arguments, because Java takes tens of
+/// milliseconds to create each handle. The arguments travel in registers, so a function ignores the
+/// ones that it does not have.
+@SuppressWarnings("restricted") // The manifest of the jar allows native access.
+final class Libc implements AutoCloseable {
+  /// More than each structure that is used here needs.
+  private static final int STRUCTURE_BYTES = 1024;
+
+  private static final Linker LINKER = Linker.nativeLinker();
+  private static final MethodHandle CALL =
+      LINKER.downcallHandle(
+          FunctionDescriptor.of(
+              JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG));
+
+  private final Arena arena = Arena.ofConfined();
+
+  /// Calls a function that returns an `int`.
+  static int call(String function, long... arguments) {
+    return (int) callForPointer(function, arguments);
+  }
+
+  private static long callForPointer(String function, long... arguments) {
+    MemorySegment address = LINKER.defaultLookup().findOrThrow(function);
+    long[] all = Arrays.copyOf(arguments, 6);
+    try {
+      return (long) CALL.invokeExact(address, all[0], all[1], all[2], all[3], all[4], all[5]);
+    } catch (Throwable e) {
+      throw new IllegalStateException("cannot call " + function, e);
+    }
+  }
+
+  /// The text for the number of an error.
+  static String errorText(int error) {
+    long text = callForPointer("strerror", error);
+    return MemorySegment.ofAddress(text).reinterpret(STRUCTURE_BYTES).getString(0);
+  }
+
+  /// Zeros for a structure, or for results.
+  MemorySegment structure() {
+    return arena.allocate(STRUCTURE_BYTES, Long.BYTES);
+  }
+
+  /// One of the integers that a function has written into a [#structure].
+  static int integer(MemorySegment structure, int index) {
+    return structure.get(JAVA_INT, (long) index * Integer.BYTES);
+  }
+
+  /// The address of a `sigset_t`.
+  long signalSet(long bits) {
+    MemorySegment set = structure();
+    set.set(JAVA_LONG, 0, bits);
+    return set.address();
+  }
+
+  /// The address of a C string with the bytes of [RawText].
+  long string(String text) {
+    byte[] bytes = RawText.encode(text);
+    return arena.allocate(bytes.length + 1L).copyFrom(MemorySegment.ofArray(bytes)).address();
+  }
+
+  /// The address of an array of C strings that ends with a null pointer.
+  long strings(List<String> texts) {
+    MemorySegment array = arena.allocate(JAVA_LONG, texts.size() + 1L);
+    for (int i = 0; i < texts.size(); i++) {
+      array.set(JAVA_LONG, (long) i * Long.BYTES, string(texts.get(i)));
+    }
+    return array.address();
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

@@ -1,0 +1,81 @@
+package io.raftctl.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// A program of the user, which inherits the state of the [Caller].
+///
+/// [ProcessBuilder] cannot pass on open files, signals, or bytes that are not text. So it serves
+/// only on systems other than Linux, where a program gets just the caller's variables.
+///
+/// @param words the program and its arguments, in [RawText]
+/// @param variables added to the caller's environment; an empty value removes a variable
+/// @param directory the working directory; empty for that of this process
+public record UserProgram(List<String> words, Map<String, String> variables, Path directory) {
+  private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
+
+  /// Java gives the number and the text of a system error only in the message of the exception.
+  private static final Pattern SYSTEM_ERROR =
+      Pattern.compile("\\berror[=:] ?([0-9]+),? \\(?([^)]+)");
+
+  /// A script for `sh -c`.
+  ///
+  /// A node needs more open files than most callers allow, so Java raises its limit. The script
+  /// gets the caller's limit back. For other programs, the launcher tells Java to keep the limit.
+  public static UserProgram ofScript(String script, Map<String, String> variables) {
+    String limit = Caller.CURRENT.openFilesMax();
+    String reset = limit.isEmpty() ? "" : "ulimit -S -n " + limit + " 2>/dev/null; ";
+    return new UserProgram(List.of("sh", "-c", reset + script), variables, Path.of(""));
+  }
+
+  /// Does the slow part of the first start in the background.
+  public static void prepare() {
+    if (IS_LINUX) {
+      Thread.ofPlatform().daemon().start(() -> Libc.call("getpid"));
+    }
+  }
+
+  /// Starts the program with the caller's standard streams.
+  ///
+  /// @param input a file that replaces the standard input; null for none
+  public Process start(@Nullable Path input) throws IOException {
+    if (!IS_LINUX) {
+      Redirect from = input == null ? Redirect.INHERIT : Redirect.from(input.toFile());
+      return start(builder().inheritIO().redirectInput(from));
+    }
+    try (Spawn spawn = new Spawn(this)) {
+      return spawn.withCallersStreams(input);
+    }
+  }
+
+  /// Starts the program with pipes to this process as its standard streams.
+  public Process startWithPipes() throws IOException {
+    if (!IS_LINUX) {
+      return start(builder());
+    }
+    try (Spawn spawn = new Spawn(this)) {
+      return spawn.withPipes();
+    }
+  }
+
+  private ProcessBuilder builder() {
+    File folder = directory.toAbsolutePath().toFile();
+    return Caller.CURRENT.applyTo(new ProcessBuilder(words).directory(folder), variables);
+  }
+
+  private static Process start(ProcessBuilder builder) throws IOException {
+    try {
+      return builder.start();
+    } catch (IOException e) {
+      Matcher error = SYSTEM_ERROR.matcher(String.valueOf(e.getMessage()));
+      throw error.find() ? new StartFailure(Integer.parseInt(error.group(1)), error.group(2)) : e;
+    }
+  }
+}
