@@ -141,29 +141,33 @@ public final class ElectCommand implements Subcommand {
 
   private ExitCode observe(List<String> words, StoreClient store, Report report)
       throws ClusterException, InterruptedException {
-    KeyRange all = Candidate.all(name.getValue());
-    long now = store.revision();
-    KeyValue last = leader(store);
-    tell(last, words, report);
-    try (WatchFeed feed = store.watch(all, now + 1, false)) {
-      while (!report.console().isClosed()) { // This also flushes the output.
-        if (!feed.take().events().isEmpty()) {
-          KeyValue leader = leader(store);
-          if (!Objects.equals(leader, last)) {
-            tell(leader, words, report);
-          }
-          last = leader;
-        }
+    String election = name.getValue();
+    KeyRange all = Candidate.all(election);
+    KeyValue last = null;
+    while (!report.console().isClosed()) {
+      StoreClient.Pairs now = store.read(Request.Range.of(all), false);
+      KeyValue leader = Candidate.winner(election, now.pairs());
+      if (!Objects.equals(leader, last)) {
+        tell(leader, words, report);
       }
+      last = leader;
+      awaitChange(store.watch(all, now.revision() + 1, false), report);
     }
     return ExitCode.DONE;
   }
 
-  /// The key of the current leader; null if nobody is elected.
-  private @Nullable KeyValue leader(StoreClient store) throws ClusterException {
-    String election = name.getValue();
-    return Candidate.winner(
-        election, store.range(Request.Range.of(Candidate.all(election)), false));
+  /// Waits until a key may have changed, or until the output is closed.
+  private static void awaitChange(WatchFeed feed, Report report) throws ClusterException {
+    try (feed) {
+      boolean changed = false;
+      while (!changed && !report.console().isClosed()) { // This also flushes the output.
+        changed = !feed.take().events().isEmpty();
+      }
+    } catch (ClusterException e) {
+      if (e.problem().code() != ErrorCode.NEGATIVE) { // Compacted changes do not matter here.
+        throw e;
+      }
+    }
   }
 
   /// Prints a leader, or runs the command for it.
