@@ -1,5 +1,6 @@
 package io.raftctl.mutants;
 
+import io.raftctl.cli.Main;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -39,6 +41,18 @@ record MutantTester(Path root, Path folder, String classPath, Duration limit) {
     Path classes = emptied(home.resolve("classes"));
     String complaint = compile(mutant.apply(root), home.resolve("src"), classes);
     return complaint.isEmpty() ? run(classes, home, checks) : new MutantResult.Broken(complaint);
+  }
+
+  /// Runs a command of raftctl with the mutant.
+  ///
+  /// @return its standard output and standard error, or the errors of the compiler
+  String outputOf(Mutant mutant, String... arguments) throws IOException, InterruptedException {
+    Path home = folder.resolve(mutant.name());
+    Path classes = emptied(home.resolve("classes"));
+    String complaint = compile(mutant.apply(root), home.resolve("src"), classes);
+    return complaint.isEmpty()
+        ? output(classes, home, Main.class, List.of(arguments)).orElse("no end in time")
+        : complaint;
   }
 
   /// Creates a folder. If it exists, its content is deleted: an earlier version of the mutant may
@@ -93,14 +107,22 @@ record MutantTester(Path root, Path folder, String classPath, Duration limit) {
 
   private MutantResult run(Path classes, Path home, List<Check> checks)
       throws IOException, InterruptedException {
+    return output(classes, home, CheckProcess.class, checks.stream().map(Check::argument).toList())
+        .map(MutantResult::in)
+        .orElse(new MutantResult.Broken("no verdict within " + limit.toMinutes() + " minutes"));
+  }
+
+  /// @return empty if the process does not end within the limit
+  private Optional<String> output(Path classes, Path home, Class<?> main, List<String> arguments)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-ea", "-XX:+UseSerialGC", "-Xmx1g"));
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Draftctl.basedir=" + root, "-Draftctl.long=true"));
     command.addAll(List.of("-cp", classes + File.pathSeparator + classPath));
-    command.add(CheckProcess.class.getName());
-    checks.forEach(it -> command.add(it.argument()));
+    command.add(main.getName());
+    command.addAll(arguments);
     Path output = home.resolve("output.txt");
     Process process =
         new ProcessBuilder(command)
@@ -110,11 +132,11 @@ record MutantTester(Path root, Path folder, String classPath, Duration limit) {
             .start();
     try {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-        return new MutantResult.Broken("no verdict within " + limit.toMinutes() + " minutes");
+        return Optional.empty();
       }
     } finally {
       process.destroyForcibly();
     }
-    return MutantResult.in(Files.readString(output));
+    return Optional.of(Files.readString(output));
   }
 }
