@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// In `stale-leader`, leader 1 and node 2 are cut off at 0.33 s. Node 1 appends entry 4 after that.
 /// The others elect node 3 at 0.75 s, and the links heal at 2.33 s.
@@ -36,7 +37,7 @@ class ExplainCommandTest {
 
   @BeforeAll
   static void recordRuns() {
-    for (String story : new String[] {"stale-leader", "split-vote"}) {
+    for (String story : new String[] {"stale-leader", "split-vote", "figure-8"}) {
       Run run = run("scenario run " + story + " --page " + story + ".html");
       assertThat(run.code()).isEqualTo(ExitCode.DONE);
     }
@@ -65,6 +66,26 @@ class ExplainCommandTest {
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isEqualTo(ExitCode.DONE);
     assertThat(run.out()).contains(sentence);
+  }
+
+  /// Node 1 appends entry 2 in term 1, and is down from 0.3 s on. At 1.631 s it has begun term 3,
+  /// and at 1.64 s three of five nodes have the entry.
+  @ParameterizedTest
+  @ValueSource(strings = {"1s", "1.631s", "1.64s"})
+  void copiesOfAnEntryOfAnEarlierTermAreNotCounted(String moment) {
+    assertThat(run("explain index 2 --from figure-8.html --at " + moment).out())
+        .contains("together with an entry of its own term", "Raft §5.4.2")
+        .doesNotContain("are needed");
+  }
+
+  /// Nodes forget their commit index when they restart.
+  @Test
+  void entryStaysCommittedWhenAllNodesRestart() throws IOException {
+    Files.writeString(folder.resolve("restart.raft"), "put k v\nkill all\nstart all\nsleep 10ms\n");
+    assertThat(run("scenario run restart.raft --page restart.html").code())
+        .isEqualTo(ExitCode.DONE);
+
+    assertThat(run("explain index 2 --from restart.html").out()).contains("It is committed, so");
   }
 
   /// A vote restarts the timeout of the follower, so the next candidate is not known yet. The

@@ -6,6 +6,7 @@ import io.raftctl.events.NodeState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -31,7 +32,8 @@ final class AboutEntry {
   private static Sentence commit(EntryId entry, List<NodeId> holders, ClusterSummary cluster) {
     NodeId leader = cluster.leader();
     long held = cluster.voters().stream().filter(holders::contains).count();
-    if (holders.stream().anyMatch(it -> cluster.commit(it) >= entry.index())) {
+    if (holders.stream().anyMatch(it -> cluster.commit(it) >= entry.index())
+        || (!holders.isEmpty() && cluster.committed().contains(entry))) {
       return say("entry.committed");
     }
     if (!cluster.committed().replaces(entry)
@@ -50,10 +52,22 @@ final class AboutEntry {
     if (leader != null && entry.term() < cluster.state(leader).term()) {
       return say("entry.earlier");
     }
+    if (leader == null && !isLed(entry.term(), cluster)) {
+      return say("entry.leaderless");
+    }
     return held < cluster.need()
         ? say(
             "entry.few",
             Map.of("held", held, "all", cluster.voters().size(), "need", cluster.need()))
         : say(leader == null ? "entry.open" : "entry.most");
+  }
+
+  /// Whether this is the latest term, and its leader still runs. Only that leader may commit the
+  /// entries of the term by counting their copies (§5.4.2).
+  private static boolean isLed(long term, ClusterSummary cluster) {
+    Collection<NodeState> nodes = cluster.all().values();
+    return nodes.stream().noneMatch(it -> it.term() > term)
+        && nodes.stream()
+            .anyMatch(it -> it.up() && it.role().equals("leader") && it.term() == term);
   }
 }

@@ -31,10 +31,20 @@ record CommittedLog(long last, List<EntryId> terms) {
 
   /// Whether another entry was committed with the index of this one.
   boolean replaces(EntryId entry) {
+    long term = termAt(entry.index());
+    return entry.term() > 0 && term > 0 && term != entry.term();
+  }
+
+  boolean contains(EntryId entry) {
+    return entry.term() > 0 && termAt(entry.index()) == entry.term();
+  }
+
+  /// The term of the committed entry; 0 if there is none, or if it was not seen.
+  private long termAt(long index) {
     long term = 0;
     for (EntryId start : terms) {
-      term = start.index() <= entry.index() ? start.term() : term;
+      term = start.index() <= index ? start.term() : term;
     }
-    return entry.index() <= last && entry.term() > 0 && term > 0 && term != entry.term();
+    return index <= last ? term : 0;
   }
 }

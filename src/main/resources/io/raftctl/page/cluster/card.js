@@ -157,18 +157,24 @@ function aboutEntry({term, index}, cluster) {
   };
 }
 
+/** Whether this is the latest term, and its leader still runs. Only that leader may count copies (§5.4.2). */
+function isLed(term, all) {
+  return !all.some(node => node.term > term) && all.some(node => node.up && node.role === 'leader' && node.term === term);
+}
+
 /** Whether an entry is committed, and why not. */
 function aboutCommit(term, index, {leader, need, all, voters, committed, terms, unrecorded}) {
   const has = node => term && termAt(node, index) === term,
     held = voters.filter(has).length,
     known = termAt({last: committed, log: terms}, index), // The term of the committed entry; 0 if it was not seen.
     isReplaced = term && known && known !== term;
-  if (all.some(node => has(node) && (node === leader ? committed : node.commit) >= index)) return say('entry.committed');
+  if (all.some(node => has(node) && (known === term || (node === leader ? committed : node.commit) >= index))) return say('entry.committed');
   if (!isReplaced && all.some(node => node.snapshot >= index)) return say('entry.compacted');
   if (unrecorded.length) return say('entry.unrecorded', {nodes: unrecorded});
   if (!all.some(has)) return say('entry.gone');
   if (leader && !has(leader)) return say('entry.replaced', {node: leader.id});
   if (leader && term < leader.term) return say('entry.earlier');
+  if (!leader && !isLed(term, all)) return say('entry.leaderless');
   if (held < need) return say('entry.few', {held, all: voters.length, need});
   return say(leader ? 'entry.most' : 'entry.open');
 }
