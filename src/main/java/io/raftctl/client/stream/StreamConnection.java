@@ -3,7 +3,6 @@ package io.raftctl.client.stream;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
@@ -15,7 +14,7 @@ import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.security.Tokens;
-import io.raftctl.security.netty.NettyTls;
+import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ final class StreamConnection {
     // The retries and the service discovery of gRPC are switched off, because the client decides
     // when to call which node.
     channel =
-        NettyTls.secure(NettyChannelBuilder.forAddress(address))
+        ChannelBuilders.to(address)
             .eventLoopGroup(loop)
             .channelType(NioSocketChannel.class)
             .directExecutor()

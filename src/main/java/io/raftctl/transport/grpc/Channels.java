@@ -4,11 +4,10 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ProxyDetector;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.netty.NettyTls;
+import io.raftctl.security.netty.ChannelBuilders;
 import io.raftctl.transport.Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +61,7 @@ public final class Channels {
   /// Opens a channel without waiting, with TLS if this process has an identity. Its callbacks run
   /// on the given thread.
   public static ManagedChannel open(IoThread io, InetSocketAddress address) {
-    return NettyTls.secure(NettyChannelBuilder.forAddress(address))
+    return ChannelBuilders.to(address)
         .eventLoopGroup(io.group())
         .channelType(NioSocketChannel.class, InetSocketAddress.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
