@@ -50,6 +50,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final IoThread io;
   private final LinkFaults faults;
   private final MessageCounts traffic;
+  private final Consumer<String> log;
   private final RateLimitedLog limitedLog;
   private final Consumer<String> expelled;
   private final Set<NodeId> temporaryPeers = new LinkedHashSet<>(); // Guarded by this.
@@ -79,7 +80,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// @param log takes a line when a peer refuses this node, at a limited rate
+  /// @param log takes a line when a peer refuses this node, at a limited rate, and when a member is
+  ///   lost or back
   /// @param expelled takes the reason when a peer reports that this node is permanently excluded
   ///   from the cluster
   public GrpcTransport(
@@ -94,6 +96,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.io = io;
     this.faults = faults;
     this.traffic = traffic;
+    this.log = log;
     this.limitedLog = new RateLimitedLog(log, LOGGED_REFUSALS_MAX);
     this.expelled = expelled;
     io.schedule(CHECK_INTERVAL, this::check);
@@ -226,6 +229,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       peers.forEach(
           (peer, lanes) -> lanes.check(now, roundTrips.getOrDefault(peer, Duration.ZERO)));
       for (Lanes lanes : members()) {
+        lanes.urgent.contact().check(now); // Only this lane is always connected.
         lanes.urgent.connect();
         lanes.urgent.wake(); // So each member soon learns this node's address.
       }
@@ -242,6 +246,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   IoThread io() {
     return io;
+  }
+
+  Consumer<String> log() {
+    return log;
   }
 
   LinkFaults faults() {

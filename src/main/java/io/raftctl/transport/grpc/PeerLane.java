@@ -59,6 +59,8 @@ final class PeerLane {
   /// mostly reflect their size.
   private final boolean times;
 
+  private final PeerContact contact;
+
   /// The address that the peer has sent, if it differs from `address`.
   private volatile @Nullable Address reported;
 
@@ -95,6 +97,12 @@ final class PeerLane {
     this.reached = address;
     this.outbox = outbox;
     this.times = times;
+    this.contact = new PeerContact(peer, transport.log());
+  }
+
+  /// The failures and answers on this lane.
+  PeerContact contact() {
+    return contact;
   }
 
   /// Queues the message and sends it soon. Drops it if the queue is full or the link is cut.
@@ -152,7 +160,7 @@ final class PeerLane {
       InetSocketAddress resolved = Channels.resolve(next);
       transport.io().execute(() -> open(resolved, next));
     } catch (IOException unknownHost) {
-      transport.io().execute(() -> fail(backoffMillis));
+      transport.io().execute(() -> lose(next, "its name does not resolve"));
     }
   }
 
@@ -174,6 +182,12 @@ final class PeerLane {
     } else if (!outbox.isEmpty()) {
       connect();
     }
+  }
+
+  /// Fails because the peer cannot be reached at this address.
+  private void lose(Address tried, String reason) {
+    contact.failed(tried, reason, System.nanoTime());
+    fail(backoffMillis);
   }
 
   /// Closes the connection, and drops the waiting messages.
@@ -233,7 +247,7 @@ final class PeerLane {
     renew();
     boolean silent = stream != null && stream.silentNanos(nowNanos) > silenceNanosMax;
     if (silent) {
-      fail(backoffMillis);
+      lose(reached, "it does not answer");
     }
     return silent;
   }
@@ -385,6 +399,7 @@ final class PeerLane {
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
           transport.traffic().roundTrips.add(peer, time);
         }
+        contact.answered(reached);
         answered++;
         askedNanos = 0;
         backoffMillis = BACKOFF_MILLIS_MIN;
@@ -398,8 +413,9 @@ final class PeerLane {
         Status.Code code = Status.fromThrowable(error).getCode();
         boolean passes = code == Status.Code.UNAVAILABLE || code == Status.Code.CANCELLED;
         if (passes && !TlsRefusal.is(error)) {
-          fail(backoffMillis); // The peer may be stopping or restarting.
+          lose(reached, PeerContact.reason(error)); // The peer may be stopping or restarting.
         } else {
+          contact.refused();
           transport.refused(peer, reached, error);
           fail(BACKOFF_MILLIS_REFUSED);
         }
@@ -409,7 +425,7 @@ final class PeerLane {
     @Override
     public void onCompleted() {
       if (stream == this) {
-        fail(backoffMillis);
+        lose(reached, "it ends the connection");
       }
     }
   }
