@@ -10,37 +10,43 @@ import org.jspecify.annotations.Nullable;
 /// The lines of a stream as unchanged bytes, because commands need not be UTF-8. [TextInput]
 /// handles a byte-order mark.
 ///
-/// A line ends at a line feed or at the end of the stream. A carriage return before it is removed.
-/// A line that is too long for every node is shortened, but remains too long, so it is refused.
+/// A line ends at a line feed, a carriage return, both together, or the end of the stream. A line
+/// that is too long for every node is shortened, but remains too long, so it is refused.
 final class InputLines {
   private static final int LINE_BYTES_MAX = 2 << 20;
 
   private final InputStream in;
   private long number;
 
+  /// The byte that has ended the last line. The line feed after a carriage return is skipped with
+  /// the next line, because the writer may wait for a reply before it writes more.
+  private int end;
+
   InputLines(InputStream in) {
     this.in = new BufferedInputStream(new TextInput(in), 1 << 16);
   }
 
-  /// The next line without its end, or null at the end of the stream.
+  /// The next line without its end, or null at the end of the stream. A line of blanks and tabs is
+  /// returned as an empty one.
   byte @Nullable [] next() throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int last = -1;
     int read = in.read();
+    if (read == '\n' && end == '\r') {
+      read = in.read();
+    }
     if (read < 0) {
       return null;
     }
-    for (; read >= 0 && read != '\n'; read = in.read()) {
-      if (last >= 0 && line.size() < LINE_BYTES_MAX) {
-        line.write(last);
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    boolean isBlank = true;
+    for (; read >= 0 && read != '\n' && read != '\r'; read = in.read()) {
+      isBlank &= read == ' ' || read == '\t';
+      if (line.size() < LINE_BYTES_MAX) {
+        line.write(read);
       }
-      last = read;
     }
-    if (last >= 0 && last != '\r') {
-      line.write(last);
-    }
+    end = read;
     number++;
-    return line.toByteArray();
+    return isBlank ? new byte[0] : line.toByteArray();
   }
 
   /// How many lines have been read.
