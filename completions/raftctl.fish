@@ -476,7 +476,7 @@ complete -c raftctl -n '__raftctl_runs check' -l model -x -a 'register kv append
 complete -c raftctl -n '__raftctl_runs check' -l initial -x -d 'The value of each register before the history (default: no value).'
 complete -c raftctl -n '__raftctl_runs check' -l format -x -a 'raftctl jepsen-edn porcupine-etcd knossos' -d 'The file'\''s format: raftctl, jepsen-edn, porcupine-etcd, knossos (default: detected).'
 complete -c raftctl -n '__raftctl_runs check' -l time -x -d 'Stop after this time (default: no limit).'
-complete -c raftctl -n '__raftctl_runs check' -l html -r -F -d 'The page to write if the history is not linearizable (default: HISTORY.html in the current directory).'
+complete -c raftctl -n '__raftctl_runs check' -l html -r -F -d 'The page to write (default: HISTORY.html in the current directory, only if the history is not linearizable).'
 complete -c raftctl -n '__raftctl_runs check' -F
 
 complete -c raftctl -n __fish_use_subcommand -a scenario -d 'Run a script on a simulated cluster'

@@ -26,4 +26,12 @@ public record History(List<Operation> operations, List<FaultPeriod> faults, Time
     operations = List.copyOf(operations);
     faults = List.copyOf(faults);
   }
+
+  /// Whether times in milliseconds, with three decimals, would not show how long an operation took.
+  public boolean needsNanos() {
+    return timeUnit == TimeUnit.NANOS
+        && operations.stream()
+            .filter(it -> it.end() != Operation.OPEN && it.end() - it.call() < 1000)
+            .anyMatch(it -> it.call() % 1000 != 0 || it.end() % 1000 != 0);
+  }
 }

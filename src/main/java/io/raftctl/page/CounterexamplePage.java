@@ -38,6 +38,7 @@ public final class CounterexamplePage {
     JsonObject data = new JsonObject();
     data.put("key", illegal.key());
     data.put("unit", history.timeUnit().name().toLowerCase(Locale.ROOT));
+    data.put("needsNanos", history.needsNanos());
     data.put(
         "operations", array(illegal.prefix().stream().map(CounterexamplePage::operation).toList()));
     data.put("culprit", illegal.culprit());

@@ -42,6 +42,25 @@ public final class DataPage {
         .replace("@JSON@", inScript(json));
   }
 
+  /// A page without a script, in the common style.
+  ///
+  /// @param body HTML. Its forms may send to the server that the page came from
+  static String plain(String body) {
+    String style = resource("common.css");
+    String policy =
+        "default-src 'none'; base-uri 'none'; form-action 'self'; img-src data:; style-src '%s'"
+            .formatted(hash(style));
+    return resource("plain.html")
+        .replace("@POLICY@", policy)
+        .replace("@STYLE@", style)
+        .replace("@BODY@", body);
+  }
+
+  /// A text as the content of an element.
+  static String escaped(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;");
+  }
+
   private static String joined(List<String> parts, String ending) {
     return parts.stream()
         .filter(part -> part.endsWith(ending))
@@ -69,7 +88,7 @@ public final class DataPage {
   }
 
   /// The hash of a style or a script, as a policy names it.
-  static String hash(String text) {
+  private static String hash(String text) {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
       return "sha256-" + Base64.getEncoder().encodeToString(digest);

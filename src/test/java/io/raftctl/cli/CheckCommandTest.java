@@ -40,6 +40,7 @@ class CheckCommandTest {
     shell = new Shell(InputStream.nullInputStream(), Map.of(), folder);
     Files.writeString(folder.resolve("good.jsonl"), GOOD);
     Files.writeString(folder.resolve("bad.jsonl"), BAD);
+    Files.writeString(folder.resolve("slow.jsonl"), BAD.replaceAll("([1-5]0)([,}])", "$1001$2"));
   }
 
   @Test
@@ -58,11 +59,31 @@ class CheckCommandTest {
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(run.out())
         .contains(
-            "no order of the first 3 operations on key x explains the answer to client 1 at 0.000"
-                + " ms: get x -> nil")
+            "no order of the first 3 operations on key x explains the answer to client 1 at 50"
+                + " ns: get x -> nil")
+        .contains("20 ns to 30 ns")
         .contains("bad.jsonl.html in a browser");
     assertThat(run.err()).isEmpty();
     assertThat(folder.resolve("bad.jsonl.html")).content().contains("get x -> nil");
+  }
+
+  @Test
+  void longerTimesAreInMilliseconds() {
+    assertThat(shell.run("check", "slow.jsonl").out()).contains("0.020 ms to 0.030 ms");
+  }
+
+  @Test
+  void requestedPageOfALinearizableHistoryReplacesAnEarlierCounterexample() {
+    shell.run("check", "--html", "page.html", "bad.jsonl");
+
+    Run run = shell.run("check", "-o", "json", "--html", "page.html", "good.jsonl");
+
+    assertThat(run.code()).isEqualTo(ExitCode.DONE);
+    assertThat(Path.of(run.json().getString("page")))
+        .isEqualTo(folder.resolve("page.html"))
+        .content()
+        .contains("History good.jsonl", "<p>linearizable: 2 operations")
+        .doesNotContain("bad.jsonl");
   }
 
   @Test
@@ -205,8 +226,8 @@ class CheckCommandTest {
     Locale before = Locale.getDefault();
     Locale.setDefault(Locale.GERMANY);
     try {
-      assertThat(shell.run("check", "bad.jsonl").out())
-          .contains(" at 0.000 ms: ")
+      assertThat(shell.run("check", "slow.jsonl").out())
+          .contains(" at 0.050 ms: ")
           .containsPattern(", model register, in \\d+\\.\\d s\n");
     } finally {
       Locale.setDefault(before);

@@ -54,8 +54,8 @@ public final class CheckCommand implements Subcommand {
       Options.option(
           "--html",
           "FILE",
-          "The page to write if the history is not linearizable (default: HISTORY.html in the"
-              + " current directory).");
+          "The page to write (default: HISTORY.html in the current directory, only if the history"
+              + " is not linearizable).");
 
   @Override
   public CommandSpec spec() {
@@ -87,7 +87,8 @@ public final class CheckCommand implements Subcommand {
     History history = read(report.console().directory().resolve(name), name);
     Models known = model(history);
     Model<?> checked = model(known);
-    CheckReport to = new CheckReport(report, name, history, known, page(report, name));
+    CheckReport to =
+        new CheckReport(report, name, history, known, page(report, name), html.getValue() != null);
     long start = System.nanoTime();
     Verdict verdict = check(history, checked);
     return to.print(verdict, Duration.ofNanos(System.nanoTime() - start));

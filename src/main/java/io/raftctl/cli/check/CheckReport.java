@@ -16,6 +16,7 @@ import io.raftctl.linearizability.Verdict.Resource;
 import io.raftctl.linearizability.Verdict.Unknown;
 import io.raftctl.linearizability.model.Models;
 import io.raftctl.page.CounterexamplePage;
+import io.raftctl.page.VerdictPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// Prints a verdict as text or JSON, and writes the page for a history that is not linearizable.
+/// Prints a verdict as text or JSON, and writes its page.
 final class CheckReport {
   /// The text shows the last operations only; the page and JSON have all of them.
   private static final int OPERATIONS_SHOWN = 12;
@@ -33,23 +34,30 @@ final class CheckReport {
   private final History history;
   private final Models model;
   private final Path page;
+  private final boolean isPageRequested;
+  private final boolean inNanos;
 
-  CheckReport(Report report, String source, History history, Models model, Path page) {
+  /// @param isPageRequested whether to write the page also without a counterexample
+  CheckReport(
+      Report report,
+      String source,
+      History history,
+      Models model,
+      Path page,
+      boolean isPageRequested) {
     this.report = report;
     this.source = source;
     this.history = history;
     this.model = model;
     this.page = page;
+    this.isPageRequested = isPageRequested;
+    this.inNanos = history.needsNanos();
   }
 
   ExitCode print(Verdict verdict, Duration took) {
     return switch (verdict) {
       case Linearizable _ -> {
-        if (report.json()) {
-          report.line(json("linearizable", took));
-        } else {
-          report.line("linearizable: " + size(took));
-        }
+        print(json("linearizable", took), "linearizable: " + size(took));
         yield ExitCode.DONE;
       }
       case Unknown unknown -> print(unknown, took);
@@ -93,35 +101,53 @@ final class CheckReport {
 
   private ExitCode print(Unknown unknown, Duration took) {
     boolean time = unknown.exhausted() == Resource.TIME;
+    JsonObject json = json("unknown", took);
+    json.put("key", unknown.key());
+    json.put("lack", time ? "time" : "memory");
+    print(
+        json,
+        "unknown: %s ran out%s; %s, or check a shorter history"
+            .formatted(
+                time ? "the time" : "the memory",
+                of(unknown.key()),
+                time ? "raise --time" : "set RAFTCTL_JAVA_OPTS=-Xmx8g"));
+    return ExitCode.INDETERMINATE;
+  }
+
+  /// Prints a verdict without a counterexample.
+  private void print(JsonObject json, String text) {
+    if (isPageRequested && write(VerdictPage.html(title(), text))) {
+      json.put("page", page.toString());
+    }
     if (report.json()) {
-      JsonObject json = json("unknown", took);
-      json.put("key", unknown.key());
-      json.put("lack", time ? "time" : "memory");
       report.line(json);
     } else {
-      report.line(
-          "unknown: %s ran out%s; %s, or check a shorter history"
-              .formatted(
-                  time ? "the time" : "the memory",
-                  of(unknown.key()),
-                  time ? "raise --time" : "set RAFTCTL_JAVA_OPTS=-Xmx8g"));
+      report.line(text);
     }
-    return ExitCode.INDETERMINATE;
   }
 
   private ExitCode print(Illegal illegal, Duration took) {
     String reason = Reason.of(history, model, illegal);
-    String title = "History " + Path.of(source).getFileName();
+    boolean written = write(CounterexamplePage.of(title(), history, illegal, reason));
+    printIllegal(illegal, reason, took, written ? page.toString() : "");
+    return ExitCode.NEGATIVE; // The verdict holds without a page too.
+  }
+
+  private String title() {
+    return "History " + Path.of(source).getFileName();
+  }
+
+  /// @return false after a failure, which is reported
+  private boolean write(String html) {
     try {
-      Files.writeString(page, CounterexamplePage.of(title, history, illegal, reason), UTF_8);
-      printIllegal(illegal, reason, took, page.toString());
+      Files.writeString(page, html, UTF_8);
+      return true;
     } catch (IOException e) {
-      printIllegal(illegal, reason, took, "");
       report.failed(
           "cannot write the page " + page + ": " + FileErrors.reason(e),
           "choose another file with --html");
+      return false;
     }
-    return ExitCode.NEGATIVE; // The verdict holds without a page too.
   }
 
   private void printIllegal(Illegal illegal, String reason, Duration took, String drawn) {
@@ -184,7 +210,7 @@ final class CheckReport {
       return "…";
     }
     return switch (history.timeUnit()) {
-      case NANOS -> String.format(Locale.ROOT, "%.3f ms", time / 1e6);
+      case NANOS -> inNanos ? time + " ns" : String.format(Locale.ROOT, "%.3f ms", time / 1e6);
       case LINES -> "line " + time;
       case MAPS -> "map " + time;
     };

@@ -1,7 +1,7 @@
 const ops = data.operations.map((op, i) => ({...op, i})),
   culprit = ops[data.culprit];
 const moment = {
-  nanos: value => (value / 1e6).toFixed(3) + ' ms',
+  nanos: value => (data.needsNanos ? value + ' ns' : (value / 1e6).toFixed(3) + ' ms'),
   lines: value => 'line ' + value,
   maps: value => 'map ' + value,
 }[data.unit];
