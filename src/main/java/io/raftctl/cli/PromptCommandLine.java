@@ -59,6 +59,11 @@ final class PromptCommandLine implements CommandLine {
   }
 
   @Override
+  public boolean needsShell(String name) {
+    return NOT_AT_PROMPT.contains(name);
+  }
+
+  @Override
   public String summary(String name) {
     return Help.summary(Subcommands.existing(name).spec());
   }

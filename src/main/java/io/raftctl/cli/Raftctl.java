@@ -8,6 +8,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.client.Problem;
+import io.raftctl.repl.LineRunner;
 import io.raftctl.repl.Nearest;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.storage.StorageException;
@@ -33,6 +34,10 @@ public final class Raftctl {
   /// Matches spans of time, too, so that a negative one is reported as a wrong value and not as an
   /// unknown option.
   private static final Pattern NUMBER = Pattern.compile("-[0-9]+(\\.[0-9]+)?(ms|s|m|h)?");
+
+  /// The options with which other tools choose the format of their output.
+  private static final List<String> OTHER_OUTPUT_OPTIONS =
+      List.of("--json", "--format", "--write-out", "-w");
 
   private final Console console;
 
@@ -67,9 +72,17 @@ public final class Raftctl {
   }
 
   static ExitCode unknown(String name, Report report) {
-    return report.misused(
-        "unknown command '" + name + "'",
-        Nearest.hint(name, Subcommands.names(), "see 'raftctl help'"));
+    return report.misused("unknown command '" + name + "'", commandHint(name));
+  }
+
+  private static String commandHint(String unknown) {
+    if (LineRunner.isClusterVerb(unknown)) {
+      return "it works at the prompt of a local cluster, which 'raftctl local-cluster attach'"
+          + " opens";
+    }
+    return unknown.equals("attach")
+        ? "did you mean 'local-cluster attach'?"
+        : Nearest.hint(unknown, Subcommands.names(), "see 'raftctl help'");
   }
 
   ExitCode run(String name, Subcommand command, List<String> written) {
@@ -130,9 +143,12 @@ public final class Raftctl {
         spec.positionalParameters().isEmpty()
             ? help
             : "put -- before arguments that start with '-', or " + help;
+    String option = unknown.replaceFirst("=.*", "");
     return report.misused(
         name + ": unknown option '" + unknown + "'",
-        Nearest.hint(unknown, optionNames(spec), other));
+        OTHER_OUTPUT_OPTIONS.contains(option) && isOption(spec, "-o")
+            ? "use -o json for JSON"
+            : Nearest.hint(option, optionNames(spec), other));
   }
 
   /// Runs a command whose arguments were parsed. Any unchecked exception except a

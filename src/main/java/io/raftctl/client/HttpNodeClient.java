@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// The routes of one node's client port (docs/http.md). Each call sends one request and does not
 /// repeat it. It throws a [RetryableException] if another try may succeed.
 public final class HttpNodeClient {
+  /// The beginning of the answer to a client's request on another port of a node.
+  private static final String NO_CLIENT_PORT = "there is no such path; the paths are /";
+
   /// The time after which a node without an answer to requests for its status counts as frozen.
   private static final Duration STATUS_MAX = Duration.ofSeconds(2);
 
@@ -310,8 +313,12 @@ public final class HttpNodeClient {
     JsonObject json = Json.object(answer.body());
     String text = json == null ? null : json.getString("code");
     if (json == null || text == null) {
-      return ClusterException.local(
-          endpoint + " does not answer like a raftctl node", "check the host and the port");
+      return new String(answer.body(), UTF_8).startsWith(NO_CLIENT_PORT)
+          ? ClusterException.local(
+              endpoint + " is a node's port for operators or metrics, not its port for clients",
+              "use the port of its --listen")
+          : ClusterException.local(
+              endpoint + " does not answer like a raftctl node", "check the host and the port");
     }
     String message = json.getString("message", text);
     String hint = json.getString("hint", "");

@@ -9,6 +9,9 @@ public interface CommandLine {
   /// The names of the commands that are useful at the prompt.
   List<String> names();
 
+  /// Whether this is a command of raftctl that the prompt lacks.
+  boolean needsShell(String name);
+
   /// A description of a command in one line, without a full stop.
   ///
   /// @param name one of `names`

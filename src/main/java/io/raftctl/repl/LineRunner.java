@@ -75,6 +75,11 @@ public final class LineRunner {
     }
   }
 
+  /// Whether the prompt has a command of this name that acts on its cluster, such as `kill`.
+  public static boolean isClusterVerb(String name) {
+    return ClusterVerbs.VERBS.containsKey(name);
+  }
+
   /// All command names, for completion and for suggestions.
   SortedSet<String> verbs() {
     SortedSet<String> verbs = new TreeSet<>(commandLine.names());
@@ -169,6 +174,11 @@ public final class LineRunner {
   }
 
   private void requireCommand(String command) throws ClusterException {
+    if (commandLine.needsShell(command)) {
+      throw ClusterException.usage(
+          "'" + command + "' does not work at the prompt",
+          "run 'raftctl " + command + "' in a shell");
+    }
     if (!commandLine.names().contains(command)) {
       throw ClusterException.usage(
           "no command '" + command + "'",

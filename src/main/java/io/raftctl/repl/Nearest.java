@@ -2,10 +2,19 @@ package io.raftctl.repl;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 
 /// Finds the word that was probably meant, for "did you mean".
 public final class Nearest {
+  /// Words of other tools, each with the word that raftctl has for it.
+  private static final Map<String, String> SYNONYMS =
+      Map.of("set", "put", "delete", "del", "remove", "del", "rm", "del", "list", "keys");
+
+  /// A word of up to this length with another first letter is another word: `lock` is no typo of
+  /// `block` or `clock`.
+  private static final int SHORT_WORD_MAX = 4;
+
   private Nearest() {}
 
   /// A hint that names the closest of the words, or `otherwise` if none is close.
@@ -16,11 +25,16 @@ public final class Nearest {
   /// The closest of the words, if `written` has at most a third of its letters wrong. The result is
   /// empty if `written` has only one or two letters, because it is then close to everything.
   static Optional<String> to(String written, Collection<String> words) {
+    String synonym = SYNONYMS.get(written);
+    if (synonym != null && words.contains(synonym)) {
+      return Optional.of(synonym);
+    }
     if (written.length() < 3) {
       return Optional.empty();
     }
     int limit = Math.max(1, written.length() / 3);
     return words.stream()
+        .filter(word -> written.length() > SHORT_WORD_MAX || word.charAt(0) == written.charAt(0))
         .filter(word -> distance(written, word) <= limit)
         .min(Comparator.comparingInt(word -> distance(written, word)));
   }

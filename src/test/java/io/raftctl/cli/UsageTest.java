@@ -35,6 +35,13 @@ class UsageTest {
         "stauts                | unknown command 'stauts'; did you mean 'status'?",
         "frobnicate            | unknown command 'frobnicate'; see 'raftctl help'",
         "help stauts           | unknown command 'stauts'; did you mean 'status'?",
+        "set k v               | unknown command 'set'; did you mean 'put'?",
+        "kill leader           | unknown command 'kill'; it works at the prompt of a local cluster,"
+            + " which 'raftctl local-cluster attach' opens",
+        "attach                | unknown command 'attach'; did you mean 'local-cluster attach'?",
+        "get k --json          | get: unknown option '--json'; use -o json for JSON",
+        "get k --write-out=json | get: unknown option '--write-out=json'; use -o json for JSON",
+        "get k --timout=5s     | get: unknown option '--timout=5s'; did you mean '--timeout'?",
         "-o json               | options come after the command; see 'raftctl help'",
         "status --wach         | status: unknown option '--wach'; did you mean '--watch'?",
         "put k -v              | put: unknown option '-v'; put -- before arguments that start with"

@@ -150,6 +150,13 @@ class LineRunnerTest {
   }
 
   @Test
+  void commandOfTheShellIsNamedAsSuch() {
+    assertThat(runner.run("lock a").exitCode()).isEqualTo(2);
+    assertThat(commandLine.reports)
+        .containsExactly("'lock' does not work at the prompt; run 'raftctl lock' in a shell");
+  }
+
+  @Test
   void missingLeaderIsReported() {
     runner.run("kill leader");
     assertThat(commandLine.reports)

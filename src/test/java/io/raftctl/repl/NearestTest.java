@@ -21,6 +21,18 @@ class NearestTest {
   }
 
   @Test
+  void wordOfAnotherToolGivesTheCommandWithItsMeaning() {
+    assertThat(Nearest.to("set", List.of("get", "put"))).contains("put");
+    assertThat(Nearest.to("delete", List.of("elect", "del"))).contains("del");
+    assertThat(Nearest.to("set", List.of("get"))).isEmpty();
+  }
+
+  @Test
+  void shortWordWithAnotherFirstLetterIsNoTypo() {
+    assertThat(Nearest.to("lock", List.of("block", "clock"))).isEmpty();
+  }
+
+  @Test
   void countsASwapAsOneMistake() {
     assertThat(Nearest.distance("satrt", "start")).isEqualTo(1);
     assertThat(Nearest.distance("", "kill")).isEqualTo(4);

@@ -17,6 +17,11 @@ final class RecordedCommandLine implements CommandLine {
   }
 
   @Override
+  public boolean needsShell(String name) {
+    return name.equals("lock");
+  }
+
+  @Override
   public String summary(String name) {
     return "What " + name + " does";
   }

@@ -3,8 +3,10 @@ package io.raftctl.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
+import io.raftctl.cli.Shell;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -49,6 +51,15 @@ class OperatorPortTest {
             "there is no such path; the paths are /, /block, /unblock, /disk, /clock, /test,"
                 + " /status, /metrics, /livez, /readyz, /v1/events, /v1/cluster, /v1/submit,"
                 + " /v1/block, /v1/unblock\n");
+  }
+
+  @Test
+  void clientIsToldThatItHasTheWrongPort() throws Exception {
+    server = TestServer.single();
+    String endpoint = server.operator("/test").uri().getAuthority();
+
+    assertThat(new Shell(Map.of()).run("explain", "-e", endpoint).err())
+        .contains(endpoint + " is a node's port for operators", "--listen");
   }
 
   /// The client may mean another node.
