@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -83,6 +84,22 @@ class PackagesEndToEndTest {
         .startsWith("Print the value");
     assertThat(succeed(root.script(SESSION))).isEqualTo("OK\nhello\n");
     assertThat(root.inside("/root/.cache")).doesNotExist();
+  }
+
+  @Test
+  void archiveHasThePagesThatTheHelpNames() throws Exception {
+    unpack(built("raftctl-*-java25.tar.gz"), temp);
+
+    List<String> pages =
+        Pattern.compile("docs/[a-z-]+\\.md")
+            .matcher(
+                succeed(Order.of(temp, "grep", "-rh", "docs/", "share/man")).replace("\\-", "-"))
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    assertThat(pages)
+        .isNotEmpty()
+        .allSatisfy(page -> assertThat(temp.resolve("share/doc/raftctl/" + page)).exists());
   }
 
   @Test
