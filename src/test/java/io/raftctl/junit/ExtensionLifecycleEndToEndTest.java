@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -37,6 +38,7 @@ class ExtensionLifecycleEndToEndTest {
   }
 
   @EnabledIfSystemProperty(named = SAMPLES, matches = "true")
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
   static class OneForAll {
     @RegisterExtension static final RaftctlCluster cluster = RaftctlCluster.of(1);
 
@@ -74,6 +76,32 @@ class ExtensionLifecycleEndToEndTest {
       SEEN.add(cluster.leader());
       throw new TestAbortedException("an assumption does not hold, so this test is skipped");
     }
+  }
+
+  @EnabledIfSystemProperty(named = SAMPLES, matches = "true")
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class OneInstance {
+    @RegisterExtension final RaftctlCluster cluster = RaftctlCluster.of(1);
+
+    @Test
+    void first() {
+      SEEN.add(cluster.leader());
+    }
+
+    @Nested
+    class Inner {
+      @RepeatedTest(2)
+      void later() {
+        SEEN.add(cluster.leader());
+      }
+    }
+  }
+
+  @Test
+  void instanceFieldGivesEachTestItsOwnAlsoIfTheyShareTheInstance() {
+    run(OneInstance.class);
+
+    assertThat(SEEN).doesNotHaveDuplicates().hasSize(3);
   }
 
   /// An extension that runs before the cluster, and fails at the beginning of the first test.

@@ -1,5 +1,7 @@
 package io.raftctl.junit;
 
+import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedFieldValues;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.opentest4j.TestAbortedException;
 
 /// A cluster of raftctl for tests, which can also break it. It speaks the protocol of etcd.
@@ -142,7 +145,7 @@ public final class RaftctlCluster
         () ->
             new IllegalStateException(
                 "the cluster does not run: put it into a field with @RegisterExtension, or use"
-                    + " RaftctlCluster.start"));
+                    + " RaftctlCluster.start. @BeforeAll and @AfterAll need a static field"));
   }
 
   private synchronized void begin(String user) {
@@ -177,7 +180,19 @@ public final class RaftctlCluster
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    begin(context.getUniqueId());
+    if (!isInInstanceField(context)) {
+      begin(context.getUniqueId());
+    }
+  }
+
+  /// With the lifecycle `PER_CLASS`, JUnit also reports the start of a class, and of the classes
+  /// nested in it, to extensions in instance fields.
+  private boolean isInInstanceField(ExtensionContext context) {
+    return context.getTestInstances().stream()
+            .flatMap(instances -> instances.getAllInstances().stream())
+            .flatMap(it -> findAnnotatedFieldValues(it, RegisterExtension.class).stream())
+            .anyMatch(this::equals)
+        || context.getParent().filter(this::isInInstanceField).isPresent();
   }
 
   @Override
