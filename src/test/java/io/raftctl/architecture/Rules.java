@@ -158,6 +158,7 @@ final class Rules {
                 root + ".junit..",
                 "java..",
                 "org.junit.jupiter.api..",
+                "org.junit.platform.commons.support..", // The API depends on it.
                 "org.opentest4j..", // The API throws its exceptions.
                 "org.jspecify.."))
         .because("it runs in the tests of other projects");
