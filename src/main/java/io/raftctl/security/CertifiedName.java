@@ -76,6 +76,12 @@ public record CertifiedName(
         .toList();
   }
 
+  /// Whether one of the hosts is this name, or has `*` in place of its first part.
+  boolean covers(String name) {
+    String plain = name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    return hosts.contains(plain) || hosts.contains(plain.replaceFirst("^[^.]+\\.", "*."));
+  }
+
   /// The permissions of the holder.
   public Permissions permissions() {
     return new Permissions(

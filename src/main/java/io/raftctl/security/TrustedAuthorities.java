@@ -46,10 +46,15 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     void run(X509ExtendedTrustManager manager) throws CertificateException;
   }
 
-  private void checkServer(X509Certificate[] chain, @Nullable String host, Check check)
+  private void checkServer(X509Certificate[] chain, String type, @Nullable String host, Check check)
       throws CertificateException {
     try {
-      check.run(manager());
+      if (host != null && host.contains("_") && CertifiedName.of(chain[0]).covers(host)) {
+        // The JDK finds no name with an underscore in any certificate, so it checks only the rest.
+        manager().checkServerTrusted(chain, type);
+      } else {
+        check.run(manager());
+      }
       if (!expired().isEmpty()) {
         requireAuthority(chain); // The JDK also trusts authorities that have expired.
       }
@@ -192,7 +197,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
     String host = socket instanceof SSLSocket tls ? host(tls.getHandshakeSession()) : null;
-    checkServer(chain, host, manager -> manager.checkServerTrusted(chain, type, socket));
+    checkServer(chain, type, host, manager -> manager.checkServerTrusted(chain, type, socket));
   }
 
   @Override
@@ -200,13 +205,14 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
       throws CertificateException {
     checkServer(
         chain,
+        type,
         host(engine.getHandshakeSession()),
         manager -> manager.checkServerTrusted(chain, type, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    checkServer(chain, null, manager -> manager.checkServerTrusted(chain, type));
+    checkServer(chain, type, null, manager -> manager.checkServerTrusted(chain, type));
   }
 
   @Override

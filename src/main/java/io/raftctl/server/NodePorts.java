@@ -15,6 +15,7 @@ import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -176,10 +177,14 @@ final class NodePorts {
     while (cause.getCause() != null) {
       cause = cause.getCause();
     }
+    String reason = String.valueOf(cause.getMessage());
+    String hint =
+        cause instanceof UnknownHostException || reason.startsWith("Cannot assign")
+            ? "give " + option + " an address of this host"
+            : "choose another " + option + ", or stop the program that uses it";
     return new StartException(
         StartException.Kind.LOCAL_IO,
-        "cannot listen on %s (%s); choose another %s, or stop the program that uses it"
-            .formatted(address, cause.getMessage(), option),
+        "cannot listen on %s (%s); %s".formatted(address, reason, hint),
         e);
   }
 }

@@ -34,6 +34,12 @@ public final class NettyTls {
   /// peer.
   private static volatile @Nullable Client client;
 
+  static {
+    // The JDK ends a handshake in which the client asks for a name with an underscore, as curl and
+    // etcdctl do. A node has one certificate, so it need not read that name.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
+  }
+
   private NettyTls() {}
 
   /// The context for a port.
