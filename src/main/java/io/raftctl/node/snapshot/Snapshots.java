@@ -16,6 +16,7 @@ import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.transport.Transport;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -69,6 +70,9 @@ public final class Snapshots {
   /// Peers that got a whole snapshot. If one starts from the beginning again, it may have found the
   /// snapshot damaged.
   private final Set<NodeId> served = new ConcurrentSkipListSet<>();
+
+  /// The last snapshot whose transfer to or from each peer was logged. Repeated chunks log nothing.
+  private final Map<NodeId, Snapshot> announced = new ConcurrentSkipListMap<>();
 
   /// Bytes of entries applied since the last snapshot was taken. Owned by the loop's thread.
   private long bytes;
@@ -234,6 +238,7 @@ public final class Snapshots {
         store.verify(snapshot);
       }
       byte[] data = store.read(snapshot, chunk.position(), chunk.length());
+      announce("sending %s to node %s", snapshot, chunk.to());
       environment.transport.send(List.of(chunk.message(self, data, checksum(data))));
       if (chunk.position() + chunk.length() == snapshot.bytes()) {
         served.add(chunk.to());
@@ -272,6 +277,7 @@ public final class Snapshots {
         reportReceived(from, snapshot.last(), known);
         return;
       }
+      announce("receiving %s from node %s", snapshot, from);
       long term =
           message instanceof Message.WithTerm ofLeader ? ofLeader.term() : SnapshotStore.REQUESTED;
       long stored = store.receive(term, snapshot, chunk.position(), chunk.data());
@@ -297,6 +303,7 @@ public final class Snapshots {
     EntryId last = loaded.snapshot().last();
     received.put(last.index(), loaded.value());
     store.removeOld();
+    report("received " + name(snapshot) + " from node " + from);
     reportReceived(from, last, loaded.value());
     reportHeld();
   }
@@ -315,6 +322,17 @@ public final class Snapshots {
 
   private void reportHeld() {
     environment.inbox.accept(new Input.SnapshotsHeld(store.snapshots()));
+  }
+
+  /// @param line has places for the snapshot and the peer
+  private void announce(String line, Snapshot snapshot, NodeId peer) {
+    if (!snapshot.equals(announced.put(peer, snapshot))) {
+      report(line.formatted(name(snapshot), peer));
+    }
+  }
+
+  private static String name(Snapshot snapshot) {
+    return "the snapshot at " + snapshot.last().index() + " (" + snapshot.bytes() + " bytes)";
   }
 
   /// Reports a line once, even if it occurs several times in a row.

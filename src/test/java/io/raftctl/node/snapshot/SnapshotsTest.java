@@ -27,6 +27,7 @@ import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.CRC32C;
@@ -118,6 +119,26 @@ class SnapshotsTest {
     assertThat(node.spares()).isEmpty();
     node.applied(6);
     assertThat(node.files()).containsExactly("snapshot-0000000000000006");
+  }
+
+  @Test
+  void transferIsLoggedOnceOnBothSides() throws IOException {
+    Host leader = new Host();
+    leader.snapshots.want();
+    leader.applied(5);
+    Snapshot snapshot = leader.store.snapshots().getLast();
+    int bytes = (int) snapshot.bytes();
+    SnapshotWork.Chunk chunk = new SnapshotWork.Chunk(SELF, OptionalLong.of(1), snapshot, 0, bytes);
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      leader.snapshots.carryOut(new SnapshotWork(null, 0, List.of(chunk), List.of(), false));
+      node.receive(snapshot, leader.store.read(snapshot, 0, attempt == 0 ? 10 : bytes));
+    }
+
+    String name = "the snapshot at 5 (" + bytes + " bytes)";
+    assertThat(leader.lines).containsExactly("sending " + name + " to node 1");
+    assertThat(node.lines)
+        .containsExactly("receiving " + name + " from node 2", "received " + name + " from node 2");
   }
 
   @Test
