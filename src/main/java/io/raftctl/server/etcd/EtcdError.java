@@ -55,6 +55,12 @@ enum EtcdError {
   CONNECTION_LOST(Status.Code.UNAVAILABLE, "request timed out, possibly due to connection lost"),
   NOT_CAPABLE(Status.Code.UNAVAILABLE, "not capable");
 
+  /// The advice for [#NO_SPACE], which does not say what is full. A full disk refuses deletions
+  /// too.
+  static final String NO_SPACE_ADVICE =
+      "'raftctl status' shows what is full: a disk needs free space on its file system, and memory"
+          + " or the quota needs deletions and a compaction (docs/full-disk.md)";
+
   /// The code in [NodeRefusal], which shows that a node has answered.
   private static final String MARK = "etcd";
 

@@ -314,10 +314,7 @@ final class KeyRoutes implements Routes {
               : RequestException.invalid(text);
       case RESOURCE_EXHAUSTED ->
           EtcdError.NO_SPACE.is(refusal)
-              ? new RequestException(
-                  ErrorCode.UNAVAILABLE,
-                  text,
-                  "delete keys and compact; docs/full-disk.md has other remedies")
+              ? new RequestException(ErrorCode.UNAVAILABLE, text, EtcdError.NO_SPACE_ADVICE)
               : new RequestException(ErrorCode.TOO_LARGE, text, "split the value");
       case NOT_FOUND -> new RequestException(ErrorCode.NOT_FOUND, text, "");
       case PERMISSION_DENIED ->

@@ -104,7 +104,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     if (raised.getAlarmsList().stream().anyMatch(alarm -> alarm.getMemberID() == member)) {
       throw Status.FAILED_PRECONDITION
           .withDescription(
-              "the node is still full; delete keys and compact, and its alarm ends by itself")
+              "the node is still full, and its alarm ends by itself once it has room; "
+                  + EtcdError.NO_SPACE_ADVICE)
           .asRuntimeException();
     }
   }

@@ -20,6 +20,7 @@ import io.raftctl.testing.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +72,12 @@ class QuotaAlarmTest {
       KVBlockingStub kv = KVGrpc.newBlockingStub(node);
       assertThat(kv.put(PUT).getHeader().getRevision()).isEqualTo(2);
       assertThatThrownBy(() -> kv.put(PUT)).hasMessageContaining("database space exceeded");
+      try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        URI url = URI.create("http://" + nodes.endpoints().split(",", -1)[0] + "/kv/k");
+        HttpRequest put = HttpRequest.newBuilder(url).PUT(BodyPublishers.ofString("v")).build();
+        assertThat(http.send(put, BodyHandlers.ofString()).body())
+            .contains("a disk needs free space on its file system");
+      }
       awaitHealth(nodes, "", 503);
       awaitHealth(nodes, "?exclude=NOSPACE", 200);
 
@@ -83,7 +90,8 @@ class QuotaAlarmTest {
                   alarms.alarm(AlarmRequest.getDefaultInstance()).getAlarms(0).getMemberID())
               .build();
       assertThatThrownBy(() -> alarms.alarm(disarm))
-          .hasMessageStartingWith("FAILED_PRECONDITION: the node is still full");
+          .hasMessageStartingWith("FAILED_PRECONDITION: the node is still full")
+          .hasMessageContaining("a disk needs free space on its file system");
 
       DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(KEY).build();
       long revision = kv.deleteRange(delete).getHeader().getRevision();
