@@ -207,7 +207,7 @@ class UsageTest {
         .containsEntry("hint", "add --faults, or leave out --packets");
     assertThat(shell.run("node", "--listen", "203.0.113.1:1", "-o", "json").error())
         .containsEntry("code", "failed")
-        .containsEntry("hint", "choose another --listen, or stop the program that uses it");
+        .containsEntry("hint", "give --listen an address of this host");
     assertThat(shell.run("node", "--id", "4", "--peers", "1=a:1", "-o", "json").error())
         .containsEntry("hint", "add it there, or add --listen HOST:PORT");
     assertThat(shell.run("node", "--id", "a/b", "-o", "json").error().getString("hint"))
