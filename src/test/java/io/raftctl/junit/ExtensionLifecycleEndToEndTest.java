@@ -5,6 +5,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
@@ -102,6 +103,29 @@ class ExtensionLifecycleEndToEndTest {
     run(OneInstance.class);
 
     assertThat(SEEN).doesNotHaveDuplicates().hasSize(3);
+  }
+
+  @EnabledIfSystemProperty(named = SAMPLES, matches = "true")
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class PreparedOnce {
+    @RegisterExtension final RaftctlCluster cluster = RaftctlCluster.of(1);
+
+    @BeforeAll
+    void prepare() {
+      SEEN.add(cluster.leader());
+    }
+
+    @RepeatedTest(2)
+    void later() {
+      SEEN.add(cluster.leader());
+    }
+  }
+
+  @Test
+  void testsShareAClusterThatBeforeAllHasUsed() {
+    run(PreparedOnce.class);
+
+    assertThat(SEEN).hasSize(3).containsOnly(SEEN.getFirst());
   }
 
   /// An extension that runs before the cluster, and fails at the beginning of the first test.

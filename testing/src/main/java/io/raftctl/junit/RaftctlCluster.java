@@ -56,6 +56,10 @@ public final class RaftctlCluster
   /// because another extension failed before this one.
   private final Set<String> users = new HashSet<>();
 
+  /// The test classes under way that have this cluster in an instance field. Such a class becomes a
+  /// user only if it uses the cluster outside of a test, as in `@BeforeAll`.
+  private final List<String> classes = new ArrayList<>();
+
   private boolean failed;
 
   private RaftctlCluster(int size) {
@@ -141,11 +145,14 @@ public final class RaftctlCluster
   }
 
   private synchronized StartedNodes cluster() {
+    if (users.isEmpty() && !classes.isEmpty()) {
+      begin(classes.get(classes.size() - 1));
+    }
     return running.orElseThrow(
         () ->
             new IllegalStateException(
                 "the cluster does not run: put it into a field with @RegisterExtension, or use"
-                    + " RaftctlCluster.start. @BeforeAll and @AfterAll need a static field"));
+                    + " RaftctlCluster.start"));
   }
 
   private synchronized void begin(String user) {
@@ -160,6 +167,7 @@ public final class RaftctlCluster
     // A test that is skipped by an assumption also ends with an exception.
     failed |= context.getExecutionException().filter(it -> !isSkipped(it)).isPresent();
     users.remove(context.getUniqueId());
+    classes.remove(context.getUniqueId());
     if (users.isEmpty()) {
       close();
     }
@@ -179,8 +187,10 @@ public final class RaftctlCluster
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
-    if (!isInInstanceField(context)) {
+  public synchronized void beforeAll(ExtensionContext context) {
+    if (isInInstanceField(context)) {
+      classes.add(context.getUniqueId());
+    } else {
       begin(context.getUniqueId());
     }
   }
