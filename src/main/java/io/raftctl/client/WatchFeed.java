@@ -33,10 +33,12 @@ import org.jspecify.annotations.Nullable;
 /// It uses the route `/v3/watch` (docs/etcd.md). If a node fails, the feed continues at another one
 /// with the next revision. One thread uses it.
 ///
-/// The feed also opens a new connection after a time without changes, for two reasons. A host that
-/// is down does not close its connections. And each new watch asks for its progress, and the reply
-/// has the current revision. Without such replies, the next revision could become so old that it is
-/// compacted.
+/// The watch asks for progress reports. Nodes send one after each compaction that comes near the
+/// next revision, so a feed of quiet keys can continue too. Nodes of release 0.2 do not.
+///
+/// The feed also opens a new connection after a time without news. A host that is down does not
+/// close its connections, and a node that is cut off has no news. The old connection stays open
+/// until the new one has replied, because the next revision may be compacted meanwhile.
 public final class WatchFeed implements AutoCloseable {
   private static final int PERMISSION_DENIED = 7; // A status code of gRPC.
   private static final int CONNECT_MILLIS_MAX = 1000;
@@ -54,6 +56,15 @@ public final class WatchFeed implements AutoCloseable {
   private final Set<Endpoint> failed = new HashSet<>();
 
   private @Nullable BufferedReader replies;
+
+  /// The connection that `replies` is about to replace.
+  private @Nullable BufferedReader replaced;
+
+  /// The value of `next` when the feed last went back to a replaced connection, or 0.
+  private long returnedAt;
+
+  /// The time at which the connection is replaced, unless it has news before.
+  private Deadline replacement = Deadline.after(Duration.ZERO);
 
   /// The next revision to report; 0 if the feed begins with the next change, until a node has
   /// reported the newest revision.
@@ -92,9 +103,10 @@ public final class WatchFeed implements AutoCloseable {
         BufferedReader open = replies == null ? open() : replies;
         replies = open;
         String line = InterruptibleRead.run(open::readLine);
+        long before = next;
         Changes changes = line == null ? null : changes(line);
         if (changes != null) {
-          failed.clear();
+          replied(next > before);
           return changes;
         }
         if (line != null) {
@@ -103,7 +115,7 @@ public final class WatchFeed implements AutoCloseable {
         reason = "the node has ended it";
       } catch (SocketTimeoutException e) {
         if (failed.isEmpty()) { // The node has replied, and there are no changes.
-          close();
+          replace();
           continue;
         }
         reason = "the nodes do not answer it";
@@ -116,15 +128,40 @@ public final class WatchFeed implements AutoCloseable {
         }
         reason = e.problem().message();
       }
-      close();
+      disconnect();
       deadline = deadline == null ? Deadline.after(timeout) : deadline;
       if (deadline.isOver() || Thread.currentThread().isInterrupted()) {
+        close();
         throw ClusterException.unavailable(
             "the watch has ended: " + reason,
             next == 0 ? "" : "try again; 'raftctl watch' continues with --from " + next);
       }
       pause();
     }
+  }
+
+  /// The current connection has sent changes or a progress report.
+  private void replied(boolean hasNews) {
+    failed.clear();
+    close(replaced);
+    replaced = null;
+    if (hasNews) {
+      replacement = Deadline.after(silence());
+    } else if (replacement.isOver()) {
+      replace();
+    }
+  }
+
+  private void replace() {
+    close(replaced);
+    replaced = replies;
+    replies = null;
+  }
+
+  /// The longest time for which a connection is used without news.
+  private Duration silence() {
+    return Duration.ofMillis(
+        Math.clamp(timeout.toMillis(), SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX));
   }
 
   /// Starts a watch at the node with the highest commit index. The reply to the progress request
@@ -134,6 +171,7 @@ public final class WatchFeed implements AutoCloseable {
     failed.add(endpoint); // Until it replies.
     JsonObject create = new JsonObject(keys);
     create.put("start_revision", String.valueOf(next));
+    create.put("progress_notify", true);
     String requests =
         JsonWriter.string(new JsonObject(Map.of("create_request", create)))
             + "{\"progress_request\":{}}";
@@ -141,13 +179,13 @@ public final class WatchFeed implements AutoCloseable {
     HttpURLConnection connection =
         SingleRequest.openPost(endpoint.toString(), "/v3/watch", body.length);
     connection.setConnectTimeout(CONNECT_MILLIS_MAX);
-    connection.setReadTimeout(
-        Math.clamp(timeout.toMillis(), SILENCE_MILLIS_MIN, SILENCE_MILLIS_MAX));
+    connection.setReadTimeout((int) silence().toMillis());
     try (OutputStream out = connection.getOutputStream()) {
       out.write(body);
     }
     int status = InterruptibleRead.run(connection::getResponseCode);
     if (status == 200) {
+      replacement = Deadline.after(silence());
       return new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
     }
     try (InputStream error = SingleRequest.answer(connection)) {
@@ -192,13 +230,21 @@ public final class WatchFeed implements AutoCloseable {
       throw EtcdRefusal.of(
           PERMISSION_DENIED, reply.getString("cancel_reason", "the watch was refused"));
     }
+    disconnect();
+    if (replaced != null && next != returnedAt) {
+      // The old watch was open during the compaction, so its node is about to report its progress.
+      returnedAt = next;
+      replies = replaced;
+      replaced = null;
+      return;
+    }
+    close();
     if (!skipsCompacted) {
       throw ClusterException.negative(
           "revision %d was compacted, so changes are missing".formatted(next),
           "the oldest revision is " + oldest);
     }
     next = oldest;
-    close();
   }
 
   /// The gateway writes numbers as strings, and leaves out 0.
@@ -217,8 +263,17 @@ public final class WatchFeed implements AutoCloseable {
   /// Ends the connection. The next call of [#take] would open another one.
   @Override
   public void close() {
-    BufferedReader open = replies;
+    disconnect();
+    close(replaced);
+    replaced = null;
+  }
+
+  private void disconnect() {
+    close(replies);
     replies = null;
+  }
+
+  private static void close(@Nullable BufferedReader open) {
     if (open != null) {
       try {
         open.close();

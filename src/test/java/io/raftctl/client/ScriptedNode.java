@@ -16,6 +16,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
@@ -40,6 +41,9 @@ public final class ScriptedNode implements AutoCloseable {
 
     /// The same, after the first part of the body.
     record Unfinished(String body) implements Reply {}
+
+    /// The same, but another part follows once the latch is open.
+    record Continued(String first, CountDownLatch latch, String second) implements Reply {}
 
     record Close() implements Reply {}
 
@@ -171,11 +175,18 @@ public final class ScriptedNode implements AutoCloseable {
         case Reply.Frozen() -> out.write("HTTP/1.1 200 Told\r\n\r\n ".getBytes(UTF_8));
         case Reply.Unfinished(String body) ->
             out.write(("HTTP/1.1 200 Told\r\n\r\n" + body).getBytes(UTF_8));
+        case Reply.Continued(String first, CountDownLatch latch, String second) -> {
+          out.write(("HTTP/1.1 200 Told\r\n\r\n" + first).getBytes(UTF_8));
+          latch.await();
+          out.write(second.getBytes(UTF_8));
+        }
         case Reply.Close() -> socket.close();
         case Reply.Silence() -> {} // The socket stays open until the test is over.
       }
     } catch (IOException | JsonParserException e) {
       // The client has closed the connection.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -11,10 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class WatchFeedTest {
+  private static final String COMPACTED =
+      "{\"result\":{\"canceled\":true,\"compact_revision\":\"9\"}}\n";
+
   private static ClusterClient client(ScriptedNode node) throws IOException {
     Endpoints endpoints =
         Endpoints.find(List.of(node.endpoint().toString()), Map.of(), Path.of("/"));
@@ -50,6 +54,46 @@ class WatchFeedTest {
         WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(7);
     }
+  }
+
+  @Test
+  void compactionWhileTheConnectionIsReplacedDoesNotEndTheFeed() throws Exception {
+    CountDownLatch refused = new CountDownLatch(1);
+    Reply first = new Reply.Continued(progress(6), refused, progress(9));
+    AtomicInteger watches = new AtomicInteger();
+    try (ScriptedNode node =
+            ScriptedNode.leader(
+                _ -> {
+                  if (watches.incrementAndGet() == 1) {
+                    return first;
+                  }
+                  refused.countDown();
+                  return new Reply.Unfinished(created(9) + COMPACTED);
+                });
+        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+      assertThat(feed.take().revision()).isEqualTo(6);
+      assertThat(feed.take().revision()).isEqualTo(9);
+    }
+  }
+
+  /// The first node is cut off, or its release sends no report after a compaction.
+  @Test
+  void compactionThatTheOldConnectionDoesNotReportEndsTheFeed() throws Exception {
+    AtomicInteger watches = new AtomicInteger();
+    try (ScriptedNode node =
+            ScriptedNode.leader(
+                _ ->
+                    new Reply.Unfinished(
+                        watches.incrementAndGet() == 1 ? progress(6) : created(9) + COMPACTED));
+        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+      assertThat(feed.take().revision()).isEqualTo(6);
+      assertThat(catchThrowableOfType(ClusterException.class, feed::take).problem().message())
+          .isEqualTo("revision 7 was compacted, so changes are missing");
+    }
+  }
+
+  private static String progress(long revision) {
+    return "{\"result\":{\"header\":{\"revision\":\"%d\"}}}\n".formatted(revision);
   }
 
   private static String created(long revision) {

@@ -5,7 +5,11 @@ import io.raftctl.statemachine.store.keyspace.KeyRange;
 import io.raftctl.statemachine.store.keyspace.KeySpace;
 import io.raftctl.statemachine.store.keyspace.StoreException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// Tells watches which revisions change their keys. The watches read the events themselves from the
@@ -37,6 +41,15 @@ public final class ChangeNotifier {
 
   /// The number of events since the last one that a watch wanted.
   private long unwatched;
+
+  /// The callbacks of watches whose clients want progress reports.
+  private final Set<Runnable> progressListeners = new LinkedHashSet<>();
+
+  /// The value of `reported` at the last call of these callbacks.
+  private long progressed;
+
+  /// The callbacks of [#whenReported], with their revisions.
+  private final Map<Runnable, Long> awaited = new LinkedHashMap<>();
 
   /// Learns that keys of its range have changed.
   @FunctionalInterface
@@ -74,6 +87,7 @@ public final class ChangeNotifier {
     if (watched.isEmpty()) {
       isWatched = true;
       reported = store.keysOrNone().revision();
+      progressed = reported;
     }
     watched.add(keys, listener);
   }
@@ -81,6 +95,32 @@ public final class ChangeNotifier {
   public synchronized void remove(KeyRange keys, Listener listener) {
     watched.remove(keys, listener);
     isWatched = !watched.isEmpty();
+  }
+
+  /// Calls the listener whenever clients of quiet watches need a progress report. A client
+  /// continues a broken watch after the last revision that it knows. So a report is due once the
+  /// last one is in the older half of a history that has been compacted.
+  ///
+  /// @param listener must neither block nor use a lock
+  public synchronized void onProgress(Runnable listener) {
+    progressListeners.add(listener);
+  }
+
+  /// Calls the listener once, when all changes up to a revision are reported to open watches.
+  ///
+  /// @param listener must neither block nor use a lock. It waits for its latest revision only
+  public synchronized void whenReported(long revision, Runnable listener) {
+    if (reported >= revision) {
+      listener.run();
+    } else {
+      awaited.put(listener, revision);
+    }
+  }
+
+  /// Removes a listener of [#onProgress] or [#whenReported].
+  public synchronized void remove(Runnable listener) {
+    progressListeners.remove(listener);
+    awaited.remove(listener);
   }
 
   /// The keys in which a watch finds the events of a revision. They are the newest ones, unless a
@@ -108,7 +148,23 @@ public final class ChangeNotifier {
         reported = keys.revision();
       }
     }
+    reportProgress();
     return reported;
+  }
+
+  private void reportProgress() {
+    long oldest = store.keysOrNone().watchableRevision();
+    if (oldest > 0 && progressed < Math.min(reported, (oldest + reported) / 2)) {
+      progressed = reported;
+      progressListeners.forEach(Runnable::run);
+    }
+    for (var all = awaited.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Runnable, Long> next = all.next();
+      if (next.getValue() <= reported) {
+        next.getKey().run();
+        all.remove();
+      }
+    }
   }
 
   private void report(KeyChange event) {

@@ -11,6 +11,10 @@ final class CompactedHistories {
   /// For this time, a compaction frees no memory.
   private static final Duration KEPT = Duration.ofSeconds(1);
 
+  /// A short history drops its oldest events by itself, and a few large writes replace all of it.
+  /// So many of them are kept at most, which take about as much memory as one long history.
+  private static final int SHORT_HISTORIES_MAX = 32;
+
   private final NodeStore store;
   private final Background background;
 
@@ -19,6 +23,9 @@ final class CompactedHistories {
 
   /// The keys at the last call of [#changed]. The store may already have newer ones.
   private volatile KeySpace last;
+
+  /// The newest revision of the keys that were kept last. Owned by the caller of [#changed].
+  private long keptRevision;
 
   CompactedHistories(NodeStore store, Background background) {
     this.store = store;
@@ -32,8 +39,13 @@ final class CompactedHistories {
     KeySpace now = store.keysOrNone();
     boolean isCompaction =
         now.revision() == before.revision() && now.watchableRevision() > before.watchableRevision();
-    if (isWatched && isCompaction) {
+    boolean dropsUnkeptEvents =
+        !before.hasLongHistory()
+            && now.watchableRevision() > Math.max(before.watchableRevision(), keptRevision + 1)
+            && kept.size() < SHORT_HISTORIES_MAX;
+    if (isWatched && (isCompaction || dropsUnkeptEvents)) {
       kept.add(before);
+      keptRevision = before.revision();
       background.after(KEPT, kept::poll);
     }
     last = now;

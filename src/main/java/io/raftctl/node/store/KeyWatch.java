@@ -20,6 +20,16 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// The limit of a reply's size is never less than this.
   public static final long REPLY_BYTES_MIN = 64 << 10;
 
+  /// The limit of a reply's size is never more than this. Most clients of gRPC refuse messages of
+  /// more than 4 MiB, and a reply also has a header.
+  public static final long REPLY_BYTES_MAX = (4 << 20) - 1024;
+
+  /// The most revisions in one reply, as in etcd.
+  private static final int REPLY_REVISIONS_MAX = 1000;
+
+  /// The most bytes that the numbers of a key add to its text and its value in a reply.
+  private static final int PAIR_BYTES = 64;
+
   /// A watch that is more than this many revisions behind gets several revisions in each reply.
   private static final long LATE_REVISIONS = 1000;
 
@@ -79,6 +89,11 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     }
   }
 
+  /// Whether there may be events to read.
+  public boolean isDue() {
+    return firstChange.get() != 0;
+  }
+
   /// Events for one reply.
   ///
   /// @param revision the revision for the header: the client has all events up to it
@@ -89,8 +104,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   ///
   /// @param keysFor as [ChangeNotifier#keysFor]. It is called only after `firstChange` is reset. A
   ///   change from then on makes the watch due again, so none is missed
-  /// @param bytesMax a reply that is larger gets no further revision. Each slow client occupies
-  ///   about this much memory
+  /// @param bytesMax only a reply with a single revision is larger. Each slow client occupies about
+  ///   this much memory
   /// @throws StoreException if the next revision was compacted, and may have events of these keys
   public Batch read(LongFunction<KeySpace> keysFor, long bytesMax) throws StoreException {
     next = Math.max(next, firstChange.getAndSet(0));
@@ -108,9 +123,10 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     return batch;
   }
 
-  /// Whether the watch has begun, so that its client can use the revision of a progress report.
-  public boolean hasBegun(long revision) {
-    return next <= revision + 1;
+  /// The revision up to which [#read] has returned all events. A progress report with an earlier
+  /// one would make a client that continues from there get events twice, or from before its watch.
+  public long position() {
+    return next - 1;
   }
 
   private Batch readNext(KeySpace store, long bytesMax) throws StoreException {
@@ -119,17 +135,26 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     }
     List<KeyChange> found = new ArrayList<>();
     long bytes = 0;
+    int revisions = 0;
     while (next <= store.revision()) {
       List<KeyChange> events = store.events(next, keys);
+      int earlier = found.size(); // The number of found events before the current revision.
       for (KeyChange event : events) {
-        boolean begins = event.revision() >= next;
-        if (begins && !found.isEmpty() && (next > historyEnd || bytes > bytesMax)) {
-          return new Batch(next - 1, found);
+        if (event.revision() >= next) {
+          earlier = found.size();
+          if (earlier > 0 && (next > historyEnd || revisions == REPLY_REVISIONS_MAX)) {
+            return new Batch(next - 1, found);
+          }
+          next = event.revision() + 1;
         }
-        next = event.revision() + 1;
         if (concerns(event)) {
+          revisions += found.size() == earlier ? 1 : 0;
           found.add(event);
           bytes += bytes(event);
+          if (earlier > 0 && bytes > bytesMax) {
+            next = event.revision();
+            return new Batch(next - 1, found.subList(0, earlier));
+          }
         }
       }
       if (events.isEmpty()) {
@@ -151,6 +176,6 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   }
 
   private static long bytes(KeyValue pair) {
-    return (long) pair.key().length() + pair.value().length();
+    return (long) PAIR_BYTES + pair.key().length() + pair.value().length();
   }
 }

@@ -19,10 +19,13 @@ final class KeyEventReader implements AutoCloseable {
   /// Gets a permit each time that there may be events to read.
   private final Semaphore due = new Semaphore(0);
 
+  private final Runnable onProgress = due::release;
+
   /// @param from the first revision to read
   KeyEventReader(ChangeNotifier notifier, KeyRange keys, long from) {
     this.notifier = notifier;
     this.watch = new KeyWatch(0, keys, WatchOptions.EVENTS, from, from - 1, _ -> due.release());
+    notifier.onProgress(onProgress);
     notifier.add(keys, watch);
     watch.changed(from);
   }
@@ -34,27 +37,30 @@ final class KeyEventReader implements AutoCloseable {
   List<KeyChange> next() throws InterruptedException, StoreException {
     List<KeyChange> events = List.of();
     while (events.isEmpty()) {
-      events = next(Duration.ofMinutes(1));
+      events = next(Duration.ofMinutes(1)).events();
     }
     return events;
   }
 
-  /// The same with a time limit; returns no events if there are none in time.
+  /// The same with a time limit. It may also return early without events, with the revision for a
+  /// progress report.
   ///
   /// @throws StoreException if the revision was compacted
-  List<KeyChange> next(Duration max) throws InterruptedException, StoreException {
-    long end = System.nanoTime() + max.toNanos();
-    while (due.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-      List<KeyChange> events = watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN).events();
-      if (!events.isEmpty()) {
-        return events;
+  KeyWatch.Batch next(Duration max) throws InterruptedException, StoreException {
+    var _ = due.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = due.drainPermits();
+    if (!watch.isDue()) {
+      long reported = notifier.reportAll();
+      if (!watch.isDue()) {
+        return new KeyWatch.Batch(Math.max(reported, watch.position()), List.of());
       }
     }
-    return List.of();
+    return watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN);
   }
 
   @Override
   public void close() {
     notifier.remove(watch.keys(), watch);
+    notifier.remove(onProgress);
   }
 }

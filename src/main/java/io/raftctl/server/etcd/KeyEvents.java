@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.node.store.KeyWatch;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.server.http.RouteRequest;
@@ -21,11 +22,12 @@ import java.util.List;
 /// The changes of keys as Server-Sent Events, for plain HTTP.
 ///
 /// The id of an event is its revision. Of several changes in one revision only the last one has an
-/// id, so a reader that lost the connection gets the whole revision again.
+/// id, so a reader that lost the connection gets the whole revision again. An id without an event
+/// begins the stream, and reports the progress while the keys are quiet.
 ///
 /// @param from the first revision to report
 record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteResponse.Stream {
-  /// A comment is sent after this much time without events, so that a lost reader is noticed.
+  /// An id is sent after this much time without events, so that a lost reader is noticed.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(15);
 
   /// @param request may name the first revision, or the last one that the reader has
@@ -71,11 +73,18 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
     ByteString start = ByteString.copyFrom(keys.start().buffer());
     ByteString end = ByteString.copyFrom(keys.end().buffer());
     try (KeyEventReader reader = local.events(start, end, from)) {
-      // The reader learns at once that the events have begun.
-      target.write(": from revision %d\n\n".formatted(from).getBytes(UTF_8));
+      // The reader learns at once that the events have begun, and where it has to continue.
+      long sent = Math.max(0, from - 1);
+      target.write(": from revision %d\nid: %d\n\n".formatted(from, sent).getBytes(UTF_8));
+      long sentNanos = System.nanoTime();
       while (!Thread.currentThread().isInterrupted()) {
-        List<KeyChange> events = reader.next(PAUSE_MAX);
-        target.write(events.isEmpty() ? ":\n\n".getBytes(UTF_8) : text(events).getBytes(UTF_8));
+        KeyWatch.Batch batch = reader.next(PAUSE_MAX);
+        List<KeyChange> events = batch.events();
+        if (batch.revision() > sent || System.nanoTime() - sentNanos >= PAUSE_MAX.toNanos()) {
+          sent = events.isEmpty() ? batch.revision() : events.getLast().revision();
+          sentNanos = System.nanoTime();
+          target.write((events.isEmpty() ? "id: " + sent + "\n\n" : text(events)).getBytes(UTF_8));
+        }
       }
     } catch (StoreException compacted) {
       JsonObject oldest = new JsonObject();

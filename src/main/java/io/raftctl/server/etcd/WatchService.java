@@ -15,7 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Reports changes of keys. Each node reports the changes that it has applied, so a watch goes on
 /// without a leader.
 final class WatchService extends WatchGrpc.WatchImplBase {
-  private static final long REPLY_BYTES_MAX = 16 << 20;
   private static final long REPLIES_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
   private final ReplicatedStore store;
@@ -43,7 +42,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
   /// together may occupy only a part of the heap, even if no client reads its reply.
   private long replyBytesMax() {
     return Math.clamp(
-        REPLIES_BYTES_MAX / Math.max(1, streams.size()), KeyWatch.REPLY_BYTES_MIN, REPLY_BYTES_MAX);
+        REPLIES_BYTES_MAX / Math.max(1, streams.size()),
+        KeyWatch.REPLY_BYTES_MIN,
+        KeyWatch.REPLY_BYTES_MAX);
   }
 
   /// Sends the current revision to watches that asked for progress reports, unless they got events

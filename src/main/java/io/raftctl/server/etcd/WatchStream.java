@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -75,7 +76,15 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private volatile boolean halfClosed;
 
   private volatile boolean cancelled;
+
+  /// Whether the interval of the progress reports is over.
   private volatile boolean reportsDue;
+
+  /// Whether a compaction has made progress reports due, also for watches that had events lately.
+  private final AtomicBoolean compactionReportsDue = new AtomicBoolean();
+
+  private final Runnable onProgress = this::reportCompaction;
+  private final Runnable onReported;
 
   // Only `turn` uses the fields below.
 
@@ -118,6 +127,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     this.notifier = notifier;
     this.client = client;
     this.turns = new RepeatedTask("watch", Context.current().wrap(this::turn));
+    this.onReported = turns::request;
     client.disableAutoRequest();
     client.setOnReadyHandler(turns::request);
     client.setOnCancelHandler(
@@ -162,6 +172,11 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     turns.request();
   }
 
+  private void reportCompaction() {
+    compactionReportsDue.set(true);
+    turns.request();
+  }
+
   private void due(KeyWatch watch) {
     due.add(watch);
     turns.request();
@@ -177,7 +192,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         answer(request);
         answered(request);
       }
-      boolean reports = progressRequested || reportsDue;
+      boolean reports = progressRequested || reportsDue || compactionReportsDue.get();
+      boolean forAll = reports && compactionReportsDue.getAndSet(false);
       long revision = reports ? notifier.reportAll() : 0;
       for (KeyWatch watch = next(due); watch != null; watch = next(due)) {
         if (watches.get(watch.id()) == watch) {
@@ -185,7 +201,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         }
       }
       if (reports && due.isEmpty() && client.isReady()) {
-        reportProgress(revision);
+        reportProgress(revision, forAll);
+      } else if (forAll) {
+        compactionReportsDue.set(true); // A due watch or the client causes another turn.
       }
     } catch (StatusRuntimeException refusal) {
       end();
@@ -219,6 +237,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     ended = true;
     watches.values().forEach(watch -> notifier.remove(watch.keys(), watch));
     watches.clear();
+    notifier.remove(onProgress);
+    notifier.remove(onReported);
     onEnd.accept(this);
   }
 
@@ -280,6 +300,9 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     if (from < 0) {
       cancelCompacted(watch);
       return;
+    }
+    if (watch.options().progress()) {
+      notifier.onProgress(onProgress);
     }
     notifier.add(keys, watch);
     watch.changed(from);
@@ -395,22 +418,36 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     client.onNext(reply.build());
   }
 
-  /// Sends the progress reports that are due. A report that the client has requested concerns all
-  /// watches, so it is sent only once all have begun.
-  private void reportProgress(long revision) {
-    if (progressRequested && watches.values().stream().allMatch(it -> it.hasBegun(revision))) {
-      progressRequested = false;
-      client.onNext(reply(NO_WATCH, revision).build());
+  /// Sends the progress reports that are due.
+  ///
+  /// @param revision all events up to it are sent
+  /// @param forAll whether watches that had events lately get a report too
+  private void reportProgress(long revision, boolean forAll) {
+    CallAccess.checkAgain();
+    if (progressRequested) {
+      answerProgressRequest(revision);
     }
-    if (reportsDue) {
+    if (reportsDue || forAll) {
       reportsDue = false;
+      long applied = store.keysOrNone().revision();
       for (KeyWatch watch : watches.values()) {
-        boolean isQuiet = !active.contains(watch.id());
-        if (watch.options().progress() && isQuiet && watch.hasBegun(revision)) {
-          client.onNext(reply(watch.id(), revision).build());
+        boolean isDue = forAll || !active.contains(watch.id());
+        if (watch.options().progress() && isDue && watch.position() <= applied) {
+          client.onNext(reply(watch.id(), Math.max(revision, watch.position())).build());
         }
       }
       active.clear();
+    }
+  }
+
+  /// The answer concerns all watches, so it waits until none of them is ahead of the revision.
+  private void answerProgressRequest(long revision) {
+    long furthest = watches.values().stream().mapToLong(KeyWatch::position).max().orElse(0);
+    if (furthest <= revision) {
+      progressRequested = false;
+      client.onNext(reply(NO_WATCH, revision).build());
+    } else {
+      notifier.whenReported(furthest, onReported);
     }
   }
 

@@ -162,6 +162,56 @@ class KeyWatchTest {
     assertThatThrownBy(() -> read(late)).hasMessage("COMPACTED");
   }
 
+  /// Each of these writes drops the one before it from the short history.
+  @Test
+  void largeWritesOfOtherKeysEndNoWatch() throws StoreException {
+    KeyWatch watch = watch(2);
+    assertThat(read(watch)).isEmpty();
+    pauses = true;
+    for (int i = 0; i < 5; i++) {
+      keys.replace(keys.now.put(Bytes.of("other"), Bytes.wrap(new byte[1 << 20])));
+    }
+    keys.write(1);
+
+    notifier.reportAll();
+
+    assertThat(read(watch)).containsExactly(7L);
+  }
+
+  @Test
+  void progressIsDueBeforeTheHistoryDropsTheLastReportedRevision() throws StoreException {
+    assertThat(read(watch(KeyRange.key(Bytes.of("idle")), 2))).isEmpty();
+    List<Long> reports = new ArrayList<>(List.of(1L));
+    notifier.onProgress(() -> reports.add(keys.now.revision()));
+    for (int i = 0; i < 6000; i++) {
+      keys.write(1);
+      assertThat(reports.getLast() + 1).isGreaterThanOrEqualTo(keys.now.watchableRevision());
+    }
+    assertThat(reports).hasSizeBetween(3, 10);
+    keys.compact();
+    assertThat(reports).endsWith(6001L);
+  }
+
+  @Test
+  void replyHasAtMostAThousandRevisions() throws StoreException {
+    keys.write(1500);
+    KeyWatch watch = watch(2);
+    KeyWatch.Batch first = watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MAX);
+    assertThat(first.events()).hasSize(1000);
+    assertThat(first.revision()).isEqualTo(1001);
+    assertThat(watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MAX).events()).hasSize(500);
+  }
+
+  @Test
+  void onlyAReplyWithOneRevisionExceedsTheLimit() throws StoreException {
+    for (int bytes : new int[] {30_000, 30_000, 30_000, 90_000, 10}) {
+      keys.replace(keys.now.put(KEY, Bytes.wrap(new byte[bytes])));
+    }
+    KeyWatch watch = watch(2);
+    assertThat(List.of(read(watch), read(watch), read(watch), read(watch)))
+        .containsExactly(List.of(2L, 3L), List.of(4L), List.of(5L), List.of(6L));
+  }
+
   /// The history in a leader's snapshot may lack events that the watch has not reported yet.
   @Test
   void watchLearnsThatASnapshotLacksEvents() throws StoreException {

@@ -185,6 +185,28 @@ class KeyRoutesTest {
     assertThat(later.getFirst()).contains("event: delete", "\"key\":\"w/2\"");
   }
 
+  /// A browser sends the last id when it connects again.
+  @Test
+  void watchOfAQuietKeyHasAnIdAtItsStartAndAfterACompaction() throws Exception {
+    long start = Long.parseLong(tag(put("/kv/quiet", "a")).replace("\"", ""));
+    HttpRequest watch = request("/kv/quiet?watch").build();
+    try (BufferedReader reader =
+        new BufferedReader(
+            new InputStreamReader(
+                CLIENT.send(watch, BodyHandlers.ofInputStream()).body(), StandardCharsets.UTF_8))) {
+      assertThat(block(reader).lines()).contains("id: " + start);
+      put("/kv/busy", "a");
+      put("/kv/busy", "b");
+      String compact = "{\"revision\":" + (start + 2) + "}";
+      send(request("/v3/kv/compaction").POST(BodyPublishers.ofString(compact)));
+      String wanted = "id: " + (start + 2);
+      Await.until("the id is current", () -> block(reader).strip().equals(wanted));
+    }
+    put("/kv/quiet", "b");
+    assertThat(events("/kv/quiet?watch", "" + (start + 2), 1).getFirst())
+        .contains("\"value\":\"b\"");
+  }
+
   /// Reads events on a connection of its own.
   private static List<String> events(String path, String lastEventId, int count) throws Exception {
     HttpRequest.Builder request = request(path);
@@ -198,7 +220,7 @@ class KeyRoutesTest {
         new BufferedReader(new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
       while (events.size() < count) {
         String event = block(reader);
-        if (!event.startsWith(":")) {
+        if (event.contains("data: ")) {
           events.add(event);
         }
       }

@@ -197,6 +197,34 @@ class OneNodeTest {
     stream.cancel("the test ends", null);
   }
 
+  /// A follower is behind the revision with which the leader lets a watch begin.
+  @Test
+  void progressRequestIsAnsweredOnceTheNodeHasReachedTheStartOfTheWatch() throws Exception {
+    BlockingClientCall<WatchRequest, WatchResponse> stream =
+        WatchGrpc.newBlockingV2Stub(one.channel).watch();
+    create(stream, watch("quiet").setStartRevision(3));
+    WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
+    stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());
+    create(stream, watch("later").setStartRevision(2)); // The node has taken the request.
+    put("other");
+    assertThat(stream.read(30, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(2);
+    stream.cancel("the test ends", null);
+  }
+
+  @Test
+  void progressIsReportedAfterACompactionAlsoToWatchesThatHadEvents() throws Exception {
+    BlockingClientCall<WatchRequest, WatchResponse> stream =
+        WatchGrpc.newBlockingV2Stub(one.channel).watch();
+    create(stream, watch("k").setProgressNotify(true));
+    put("k");
+    assertThat(stream.read().getEventsCount()).isOne();
+    put("other");
+    put("other");
+    compact(4);
+    assertThat(stream.read(30, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(4);
+    stream.cancel("the test ends", null);
+  }
+
   private static void create(
       BlockingClientCall<WatchRequest, WatchResponse> stream, WatchCreateRequest.Builder watch)
       throws Exception {

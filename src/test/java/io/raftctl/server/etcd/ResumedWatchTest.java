@@ -9,6 +9,8 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.WatchFeed;
+import io.raftctl.client.store.StoreClient;
+import io.raftctl.statemachine.store.keyspace.Request;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,33 @@ class ResumedWatchTest {
       }
       assertThat(seen)
           .isEqualTo(IntStream.range(0, WRITES).mapToObj(it -> base64("w/" + it)).toList());
+    }
+  }
+
+  @Test
+  void watchOfAQuietKeyContinuesAtAnotherNodeAfterACompaction(@TempDir Path folder)
+      throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder)) {
+      Endpoints endpoints = Endpoints.find(List.of(nodes.endpoints()), Map.of(), folder);
+      ClusterClient client =
+          new ClusterClient(endpoints, Duration.ofSeconds(20), new ClientSession());
+      put(0, client);
+      List<String> seen = new ArrayList<>();
+      try (WatchFeed feed = client.watch(new JsonObject(Map.of("key", base64("w/0"))), 2, false)) {
+        readUntil(1, feed, seen);
+        put(1, client);
+        put(2, client);
+        var _ = new StoreClient(client).write(new Request.Compact(4));
+        while (feed.take().revision() < 4) {
+          // The node reports its progress.
+        }
+        for (int node = 0; node < 3; node++) {
+          nodes.restart(node);
+        }
+        put(0, client);
+        readUntil(2, feed, seen);
+      }
+      assertThat(seen).containsExactly(base64("w/0"), base64("w/0"));
     }
   }
 

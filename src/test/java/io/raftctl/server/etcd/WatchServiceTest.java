@@ -121,6 +121,28 @@ class WatchServiceTest {
     stream.cancel("the test ends", null);
   }
 
+  /// The connection has the default limit of gRPC, as that of jetcd has.
+  @Test
+  void watchThatCatchesUpGetsRepliesBelowFourMebibytes() throws Exception {
+    List<Long> revisions = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      revisions.add(put("behind/k", ByteString.copyFrom(new byte[1_000_000])));
+    }
+    BlockingClientCall<WatchRequest, WatchResponse> stream =
+        WatchGrpc.newBlockingV2Stub(nodes.channels().getFirst())
+            .withMaxInboundMessageSize(4 << 20)
+            .watch();
+    WatchCreateRequest.Builder watch =
+        prefix("behind").setPrevKv(true).setStartRevision(revisions.getFirst());
+    stream.write(WatchRequest.newBuilder().setCreateRequest(watch).build());
+    List<Long> reported = new ArrayList<>();
+    while (reported.size() < revisions.size()) {
+      stream.read().getEventsList().forEach(it -> reported.add(it.getKv().getModRevision()));
+    }
+    assertThat(reported).isEqualTo(revisions);
+    stream.cancel("the test ends", null);
+  }
+
   @Test
   void largeRevisionIsSplitOnRequest() throws Exception {
     BlockingClientCall<WatchRequest, WatchResponse> stream =
