@@ -1,5 +1,6 @@
 package io.raftctl.node.store;
 
+import io.raftctl.node.NodeStatus;
 import io.raftctl.statemachine.store.keyspace.KeySpace;
 import io.raftctl.statemachine.store.keyspace.Request;
 import io.raftctl.statemachine.store.keyspace.RequestFormat;
@@ -32,8 +33,10 @@ public final class LeaseExpiry implements AutoCloseable {
   }
 
   private void look() {
-    KeySpace known = store.keySpace();
-    if (known == null || known.leases().isEmpty() || !store.status().role().equals("leader")) {
+    NodeStatus status = store.status();
+    KeySpace known = store.keysOrNone();
+    times.look(status, known, background.nanos());
+    if (known.leases().isEmpty() || !status.role().equals("leader")) {
       start();
       return;
     }

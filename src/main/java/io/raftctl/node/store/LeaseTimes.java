@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// records in the log how much time is left, and the next leader continues from there. A renewal
 /// after that is recorded too, before the client gets its reply. So no lease ends early.
 ///
+/// A new leader soon records the times of the leases that nobody has renewed in its term. From then
+/// on all nodes count them down ([RecordedTimes]), however often the leader changes.
+///
 /// Times are those of one clock that never goes back, in nanoseconds. Any thread may call.
 public final class LeaseTimes {
   /// The most leases that are revoked at once, so that other commands can go on.
@@ -30,14 +33,40 @@ public final class LeaseTimes {
   /// it is longer than three minutes.
   private static final Duration LAG_MAX = Duration.ofMinutes(1);
 
+  /// The least lag of a recorded time that is worth another record.
+  private static final Duration LAG_MIN = Duration.ofSeconds(1);
+
+  /// A term that is shorter than this may have ended before its leader recorded any time.
+  private static final Duration SHORT_TERM = Duration.ofSeconds(2);
+
   /// @param busy whether a command about the lease has no outcome yet. The lease is neither renewed
   ///   nor revoked meanwhile, so that the log has these commands in the order of their decisions
-  private record Timer(long end, boolean busy) {}
+  /// @param inherited whether the lease was last granted or renewed in an earlier term
+  private record Timer(long end, boolean busy, boolean inherited) {
+    Timer withBusy(boolean now) {
+      return new Timer(end, now, inherited);
+    }
+  }
 
   /// The leases that were seen in a term that this node leads, by id.
   private record Term(long number, ConcurrentMap<Long, Timer> timers) {}
 
   private volatile Term current = new Term(0, new ConcurrentHashMap<>());
+
+  private final RecordedTimes recorded = new RecordedTimes();
+
+  // One thread at a time calls `look` and `due`, and uses the fields below.
+
+  /// The term at the last look, and the time of the first look in that term.
+  private long seenTerm;
+
+  private long seenTermNanos;
+
+  /// Whether the term before `seenTerm` was short.
+  private boolean followsShortTerm;
+
+  /// The last term in which this leader has found all leases. Leases that it finds later are new.
+  private volatile long knownTerm;
 
   /// The commands that the leader must propose now. It calls [#settled] after their outcomes.
   ///
@@ -67,9 +96,25 @@ public final class LeaseTimes {
     return current.timers;
   }
 
-  private static Timer timer(ConcurrentMap<Long, Timer> timers, Lease lease, long now) {
+  private Timer timer(ConcurrentMap<Long, Timer> timers, Lease lease, long now) {
     return timers.computeIfAbsent(
-        lease.id(), _ -> new Timer(now + nanos(lease.remainingSeconds()), false));
+        lease.id(),
+        _ -> new Timer(now + recorded.leftNanos(lease), false, knownTerm != current.number));
+  }
+
+  /// Lets time pass. Each node calls this regularly, whether it leads or not.
+  public void look(NodeStatus status, KeySpace keys, long now) {
+    recorded.look(status, keys, now);
+    if (status.term() != seenTerm) {
+      followsShortTerm = seenTerm != 0 && now - seenTermNanos < SHORT_TERM.toNanos();
+      seenTerm = status.term();
+      seenTermNanos = now;
+    }
+    boolean knowsAll =
+        status.role().equals("leader") && status.appliedIndex() == status.lastIndex();
+    if (knowsAll && keys.leases().isEmpty()) {
+      knownTerm = status.term();
+    }
   }
 
   private static long nanos(long seconds) {
@@ -92,22 +137,35 @@ public final class LeaseTimes {
       boolean isDue =
           left <= 0
               ? due.ended.size() < REVOKED_MAX
-              : lags(lease, left) && due.left.size() < RECORDED_MAX;
+              : lags(lease, timer, left) && due.left.size() < RECORDED_MAX;
       // A client may renew the lease at this moment.
-      if (isDue && !timer.busy && timers.replace(lease.id(), timer, new Timer(timer.end, true))) {
+      if (isDue && !timer.busy && timers.replace(lease.id(), timer, timer.withBusy(true))) {
         if (left <= 0) {
           due.ended.add(lease.id());
         } else {
-          due.left.add(new Request.RemainingTime(lease.id(), seconds(left)));
+          long seconds = Math.min(seconds(left), lease.ttlSeconds() - 1);
+          due.left.add(new Request.RemainingTime(lease.id(), seconds));
         }
       }
     }
+    knownTerm = status.term();
     return due;
   }
 
-  private static boolean lags(Lease lease, long left) {
+  /// Whether the recorded time is so much longer than the remaining one that a record is due.
+  private boolean lags(Lease lease, Timer timer, long left) {
+    long lag = nanos(lease.remainingSeconds()) - left;
     long max = Math.min(LAG_MAX.toNanos(), nanos(lease.ttlSeconds()) / 2);
-    return nanos(lease.remainingSeconds()) - left >= max;
+    if (!timer.inherited) {
+      return lag >= max;
+    }
+    if (lease.remainingSeconds() == lease.ttlSeconds()) {
+      // A leader of release 0.2 takes each record literally. So the first one waits until it is
+      // literally true, unless leaders do not last that long.
+      return lag >= LAG_MIN.toNanos() || followsShortTerm;
+    }
+    // A restart loses the counted time. So a node that has just started records more often.
+    return lag >= Math.clamp(recorded.countedNanos() / 4, LAG_MIN.toNanos(), max);
   }
 
   /// Rounds up, because no lease may end early.
@@ -121,7 +179,7 @@ public final class LeaseTimes {
   public void settled(long term, long lease) {
     Term now = current;
     if (now.number == term) {
-      now.timers.computeIfPresent(lease, (_, timer) -> new Timer(timer.end, false));
+      now.timers.computeIfPresent(lease, (_, timer) -> timer.withBusy(false));
     }
   }
 
@@ -133,7 +191,7 @@ public final class LeaseTimes {
     if (timers != null) {
       timers.remove(id);
       if (lease != null) {
-        timers.put(id, new Timer(now + nanos(lease.ttlSeconds()), false));
+        timers.put(id, new Timer(now + nanos(lease.ttlSeconds()), false, false));
       }
     }
   }
@@ -148,7 +206,7 @@ public final class LeaseTimes {
     }
     Timer old = timer(timers, lease, now);
     boolean shortened = lease.remainingSeconds() < lease.ttlSeconds();
-    Timer renewed = new Timer(now + nanos(lease.ttlSeconds()), shortened);
+    Timer renewed = new Timer(now + nanos(lease.ttlSeconds()), shortened, false);
     boolean isOver = old.end - now <= 0;
     if (isOver || old.busy || !timers.replace(lease.id(), old, renewed)) {
       return Renewal.TRY_AGAIN;

@@ -5,6 +5,7 @@
 /// NodeStore -> ChangeNotifier -> KeyWatch      reads events from the history
 /// NodeStore -> LeaseExpiry    -> LeaseTimes    ends leases while the node leads
 ///              LeaseRenewal   -> LeaseTimes    renews them for clients
+///              LeaseTimes     -> RecordedTimes counts their times on every node
 /// ```
 ///
 /// Read [io.raftctl.node.store.KeyWatch] first for watches, and [io.raftctl.node.store.LeaseTimes]

@@ -28,6 +28,7 @@ class LeaseTimesTest {
   @BeforeEach
   void grant() {
     apply(new Request.LeaseGrant(7, 10));
+    times.changed(leader(), 7, lease(), at(0));
     assertThat(times.due(leader(), keys, at(0)).ended()).isEmpty();
   }
 
@@ -118,6 +119,7 @@ class LeaseTimesTest {
     LeaseTimes next = new LeaseTimes();
     assertThat(next.due(leader(), keys, at(6)).ended()).isEmpty();
     assertThat(next.due(leader(), keys, at(10.9)).ended()).isEmpty();
+    next.settled(1, 7); // A node that has just started records the time again.
     assertThat(next.due(leader(), keys, at(11)).ended()).containsExactly(7L);
   }
 
