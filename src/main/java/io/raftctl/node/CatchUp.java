@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// and on a follower it grows only with the log that has arrived. So the node sends itself a
 /// linearizable read (thesis §6.4), and waits for its answer.
 ///
-/// The loop's thread owns it, except for [#isOver].
+/// The loop's thread owns it, except for [#isOver] and [#wasOver].
 final class CatchUp {
   /// A read without an answer is repeated after this time.
   private static final long READ_TICKS_MAX = 10_000;
@@ -32,6 +32,7 @@ final class CatchUp {
   private long failedTick = -1;
 
   private volatile boolean isOver;
+  private volatile boolean wasOver;
 
   /// @param toCore takes an input for the next turn
   CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
@@ -61,6 +62,9 @@ final class CatchUp {
     if (asked == changes) {
       isReading = false;
       isOver = answer instanceof Answer.Done;
+      if (isOver) {
+        wasOver = true;
+      }
       failedTick = isOver ? -1 : pending.ticks();
     }
   }
@@ -68,5 +72,10 @@ final class CatchUp {
   /// Whether it has applied all that. False while it knows no leader. Any thread may call this.
   boolean isOver() {
     return isOver;
+  }
+
+  /// Whether [#isOver] has been true since the start. Any thread may call this.
+  boolean wasOver() {
+    return wasOver;
   }
 }

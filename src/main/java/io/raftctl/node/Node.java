@@ -99,6 +99,10 @@ public interface Node extends AutoCloseable {
   /// follow its leader. False after a start until then, and while it knows no leader.
   boolean hasCaughtUp();
 
+  /// Whether this node has caught up at some time since its start. Until then, its state may be
+  /// older than one that it has shown before the start.
+  boolean hasCaughtUpOnce();
+
   /// Stops the node and closes the log. Commands in progress end as indeterminate.
   @Override
   void close();

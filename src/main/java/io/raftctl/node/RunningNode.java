@@ -377,6 +377,11 @@ public final class RunningNode implements Node {
   }
 
   @Override
+  public boolean hasCaughtUpOnce() {
+    return catchUp.wasOver();
+  }
+
+  @Override
   public void close() {
     stop("stopped");
     snapshots.close();

@@ -348,6 +348,7 @@ public final class NodeServer implements AutoCloseable {
       @Override
       public void turned() {
         feed.turned();
+        noticeLeader();
       }
 
       @Override
@@ -359,7 +360,6 @@ public final class NodeServer implements AutoCloseable {
       @Override
       public void changed(String line) {
         log.accept(line);
-        noticeLeader();
       }
 
       @Override
@@ -415,12 +415,12 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private void noticeLeader() {
-    if (gate.status().leader() != null) {
+    if (!led.isDone() && gate.hasCaughtUpOnce() && gate.status().leader() != null) {
       led.complete(null);
     }
   }
 
-  /// Completes once the node knows a leader, and so can serve clients.
+  /// Completes once the node knows a leader and has caught up, and so can serve clients.
   public CompletableFuture<Void> led() {
     return led;
   }

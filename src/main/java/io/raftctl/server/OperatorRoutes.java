@@ -140,7 +140,8 @@ final class OperatorRoutes implements Routes {
     return halted == null ? line(200, "ok") : line(503, "halted: " + halted);
   }
 
-  /// Whether the node knows a leader, and so can serve clients or redirect them.
+  /// Whether the node knows a leader, and has applied all that was committed at its start. A
+  /// rolling restart may then stop the next node.
   private RouteResponse ready() {
     NodeStatus status = served.node().status();
     String halted = served.node().halted();
@@ -149,6 +150,12 @@ final class OperatorRoutes implements Routes {
     }
     if (status.leader() == null && status.damage().any()) {
       return line(503, "no leader is known; " + status.damage().text());
+    }
+    if (status.leader() != null && !served.node().hasCaughtUpOnce()) {
+      return line(
+          503,
+          "node %s leads, and this node is catching up: it has applied %d entries"
+              .formatted(status.leader(), status.appliedIndex()));
     }
     return status.leader() == null
         ? line(503, "no leader is known")

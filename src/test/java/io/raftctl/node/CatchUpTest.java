@@ -45,11 +45,13 @@ class CatchUpTest {
     catchUp.turned(1, null);
     answer(0, DONE);
     assertThat(catchUp.isOver()).isFalse();
+    assertThat(catchUp.wasOver()).isFalse();
     catchUp.turned(2, TWO);
     answer(1, DONE);
     assertThat(catchUp.isOver()).isTrue();
     catchUp.turned(3, TWO);
     assertThat(catchUp.isOver()).isFalse();
+    assertThat(catchUp.wasOver()).isTrue();
   }
 
   @Test

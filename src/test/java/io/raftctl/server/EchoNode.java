@@ -65,6 +65,7 @@ public final class EchoNode implements Node {
   public volatile boolean diskFull;
   public volatile TokenTable tokens = TokenTable.EMPTY;
   public volatile boolean caughtUp = true;
+  public volatile boolean caughtUpOnce = true;
 
   public volatile boolean memoryFull;
 
@@ -72,6 +73,9 @@ public final class EchoNode implements Node {
 
   /// Called by the thread that submits a command.
   public volatile Runnable beforeSubmit = () -> {};
+
+  /// Called by the node's thread before it answers a request for the state.
+  public volatile Runnable beforeState = () -> {};
 
   /// The number of membership changes that were made and answered.
   public final AtomicInteger changes = new AtomicInteger();
@@ -204,6 +208,7 @@ public final class EchoNode implements Node {
     byte[] log = log().toString().getBytes(StandardCharsets.UTF_8);
     thread.execute(
         () -> {
+          beforeState.run();
           if (wanted != null) {
             failed.accept(wanted);
           } else {
@@ -294,6 +299,11 @@ public final class EchoNode implements Node {
   @Override
   public boolean hasCaughtUp() {
     return caughtUp;
+  }
+
+  @Override
+  public boolean hasCaughtUpOnce() {
+    return caughtUpOnce;
   }
 
   @Override

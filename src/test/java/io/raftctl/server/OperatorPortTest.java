@@ -95,6 +95,16 @@ class OperatorPortTest {
   }
 
   @Test
+  void nodeIsNotReadyUntilItHasCaughtUpOnce() throws Exception {
+    server = TestServer.single();
+    server.node.caughtUp = false;
+    assertThat(server.operator("/readyz").statusCode()).isEqualTo(200);
+    server.node.caughtUpOnce = false;
+    assertThat(server.operator("/readyz").statusCode()).isEqualTo(503);
+    assertThat(server.operator("/readyz").body()).contains("this node is catching up");
+  }
+
+  @Test
   void probesDistinguishLiveAndReadyNodes() throws Exception {
     server = TestServer.single();
     assertThat(server.operator("/livez").statusCode()).isEqualTo(200);

@@ -174,9 +174,11 @@ class StoredNodeTest {
     assertThatThrownBy(() -> access.check(client, ClientRole.READ))
         .isInstanceOfSatisfying(
             RequestException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+    assertThat(restarted.hasCaughtUpOnce()).isFalse();
 
     released.set(true);
     Await.until("the log is applied", restarted::hasCaughtUp);
+    Await.until("the node remembers that", restarted::hasCaughtUpOnce);
     assertThat(access.check(client, ClientRole.READ).holder()).isEqualTo("token " + known.id());
     assertThatThrownBy(() -> access.check(new Credentials(null, "other", true), ClientRole.READ))
         .hasMessage("the token is unknown or revoked");

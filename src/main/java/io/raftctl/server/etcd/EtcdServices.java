@@ -67,7 +67,7 @@ public final class EtcdServices implements AutoCloseable {
     LeaseService leases =
         new LeaseService(replicated, new LeaseRenewal(replicated, times, background), leader);
     this.local = new LocalClient(replicated, kv, leases, notifier);
-    this.watches = new WatchService(replicated, local, notifier);
+    this.watches = new WatchService(replicated, () -> new WatchStarts(kv, leader), notifier);
     watches.start(settings.progressInterval(), io);
     this.simple = List.of(kv, leases);
     this.others =

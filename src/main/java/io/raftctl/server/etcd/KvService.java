@@ -27,6 +27,7 @@ import io.raftctl.statemachine.store.keyspace.RequestRules;
 import io.raftctl.statemachine.store.keyspace.Result;
 import io.raftctl.statemachine.store.keyspace.StoreException;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -169,7 +170,7 @@ final class KvService extends KVGrpc.KVImplBase {
       KeyAccess.check(CallAccess.current(), request);
       boolean quick = usesOneKey(request);
       boolean reads = KeyAccess.isReadOnly(request);
-      KeySpace stale = call.stale ? store.keySpace() : null;
+      KeySpace stale = call.stale ? store.staleKeys() : null;
       if (stale != null) {
         store.countRead();
         leader.reply(() -> read(call, request, stale), quick, client);
@@ -200,7 +201,12 @@ final class KvService extends KVGrpc.KVImplBase {
       KvCall<R, A> call, Request request) {
     return (timeout, done, failed) -> {
       store.countRead();
-      store.read(timeout, keys -> done.accept(() -> read(call, request, keys)), failed);
+      Consumer<KeySpace> found = keys -> done.accept(() -> read(call, request, keys));
+      if (call.message.equals(WatchStarts.QUESTION)) {
+        store.readAsOfNow(timeout, found, failed);
+      } else {
+        store.read(timeout, found, failed);
+      }
     };
   }
 

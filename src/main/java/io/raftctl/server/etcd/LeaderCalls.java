@@ -26,6 +26,7 @@ import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -50,6 +51,9 @@ final class LeaderCalls {
   private final IoThread io;
   private final PeerChannels peers;
   private final long memberId;
+
+  /// Writes that arrive now wait until this is complete.
+  private volatile CompletableFuture<?> held = CompletableFuture.completedFuture(null);
 
   LeaderCalls(ServedNode served, PeerChannels peers, IoThread io) {
     this.served = served;
@@ -138,11 +142,16 @@ final class LeaderCalls {
     }
   }
 
+  /// Lets the writes that arrive from now on wait until a read has ended, in whichever way.
+  synchronized void holdWritesUntil(CompletableFuture<?> read) {
+    held = CompletableFuture.allOf(held, read).exceptionally(_ -> null);
+  }
+
   /// Answers a request on this node or on the leader.
   <S extends AbstractStub<S>, A> void answer(Request<S, A> request, StreamObserver<A> client) {
-    if (client instanceof ServerCallStreamObserver<A> call) {
+    if (client instanceof ServerCallStreamObserver<A> stream) {
       // Without a handler, an answer to a client that is gone would throw an exception.
-      call.setOnCancelHandler(() -> {});
+      stream.setOnCancelHandler(() -> {});
     }
     if (LearnerRefusal.isCurrent()) {
       client.onError(EtcdError.NOT_FOR_LEARNERS.toException());
@@ -150,12 +159,18 @@ final class LeaderCalls {
     }
     Deadline limit = Deadline.after(TIME_MAX.toNanos(), TimeUnit.NANOSECONDS);
     Deadline ofClient = Context.current().getDeadline();
-    new Call<>(
+    Call<S, A> call =
+        new Call<>(
             request,
             client,
             ofClient == null ? limit : limit.minimum(ofClient),
-            PassedOn.isCurrent())
-        .run();
+            PassedOn.isCurrent());
+    CompletableFuture<?> release = held;
+    if (request.repeatable || release.isDone()) {
+      call.run();
+    } else {
+      var _ = release.thenRun(() -> io.execute(call::runAfterHold));
+    }
   }
 
   private final class Call<S extends AbstractStub<S>, A> {
@@ -163,6 +178,7 @@ final class LeaderCalls {
     private final StreamObserver<A> client;
     private final Deadline deadline;
     private final boolean passedOn;
+    private final Context context = Context.current();
     private final Permissions permissions = CallAccess.current();
     private final @Nullable RequestId id = WriteId.current();
 
@@ -181,13 +197,23 @@ final class LeaderCalls {
       Address leader = served.addressOf(known);
       if (passedOn || known == null || leader == null || served.id().equals(known)) {
         request.here.run(
-            left(), maker -> LeaderCalls.this.reply(maker, request.quick, client), this::failed);
+            left(),
+            maker -> reply(() -> ifStillAllowed(maker.make()), request.quick, client),
+            this::failed);
       } else if (served.faults().cutsTo(known)) {
         tryAgain();
       } else if (request.batched != null && fitsIntoBatch()) {
         request.batched.send(leader, deadline, this::passBack);
       } else {
         Thread.ofVirtual().name("to-leader").start(() -> passBack(() -> ask(known, leader)));
+      }
+    }
+
+    private void runAfterHold() {
+      if (deadline.isExpired()) {
+        client.onError(EtcdError.TIMED_OUT.toException());
+      } else {
+        runAgain();
       }
     }
 
@@ -235,6 +261,17 @@ final class LeaderCalls {
       ResponseHeader header = (ResponseHeader) message.getField(field);
       ResponseHeader own = header.toBuilder().setMemberId(memberId).build();
       return (A) message.toBuilder().setField(field, own).build();
+    }
+
+    /// A read may have waited for seconds, and shows the keys after that time. A write gets its
+    /// reply in any case, because a refusal would say that it was not done.
+    ///
+    /// @throws StatusRuntimeException if the client has lost its permission meanwhile
+    private A ifStillAllowed(A reply) {
+      if (request.repeatable) {
+        context.run(CallAccess::checkAgain);
+      }
+      return reply;
     }
 
     private boolean repeatable() {
@@ -287,7 +324,7 @@ final class LeaderCalls {
     /// Gives the reply of the leader to the client, or tries again.
     private void passBack(LeaderReply<A> reply) {
       try {
-        client.onNext(fromHere(reply.get()));
+        client.onNext(ifStillAllowed(fromHere(reply.get())));
         client.onCompleted();
       } catch (UnknownHostException e) {
         tryAgain();

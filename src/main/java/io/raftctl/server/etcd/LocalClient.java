@@ -117,8 +117,8 @@ final class LocalClient {
     return new KeyEventReader(notifier, keys, from);
   }
 
-  /// @throws StatusRuntimeException if the service answers with an error
-  private static <A> A reply(Consumer<StreamObserver<A>> call) throws InterruptedException {
+  /// Starts a call with one reply, and does not wait for it.
+  static <A> CompletableFuture<A> start(Consumer<StreamObserver<A>> call) {
     CompletableFuture<A> reply = new CompletableFuture<>();
     call.accept(
         new StreamObserver<>() {
@@ -135,8 +135,13 @@ final class LocalClient {
           @Override
           public void onCompleted() {}
         });
+    return reply;
+  }
+
+  /// @throws StatusRuntimeException if the service answers with an error
+  private static <A> A reply(Consumer<StreamObserver<A>> call) throws InterruptedException {
     try {
-      return reply.get();
+      return start(call).get();
     } catch (ExecutionException e) {
       throw Status.fromThrowable(e.getCause())
           .asRuntimeException(Status.trailersFromThrowable(e.getCause()));

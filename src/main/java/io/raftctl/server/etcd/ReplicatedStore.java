@@ -38,6 +38,12 @@ final class ReplicatedStore implements NodeStore {
     return local.keySpace();
   }
 
+  /// The keys for clients that accept old ones. Null also until the node has caught up once,
+  /// because they could be older than those that it has shown before its start.
+  @Nullable KeySpace staleKeys() {
+    return served.node().hasCaughtUpOnce() ? local.keySpace() : null;
+  }
+
   @Override
   public void onChange(Runnable listener) {
     local.onChange(listener);
@@ -178,6 +184,19 @@ final class ReplicatedStore implements NodeStore {
               }
             },
             failed);
+  }
+
+  /// Like [#read], but a leader returns the keys that it has at this call, once a quorum has
+  /// confirmed that it still leads. They contain no write that arrives during the confirmation.
+  void readAsOfNow(
+      Duration timeout, Consumer<? super KeySpace> done, Consumer<? super Answer> failed) {
+    NodeStatus before = status();
+    KeySpace early =
+        before.role().equals("leader") && served.node().hasCaughtUp() ? local.keySpace() : null;
+    read(
+        timeout,
+        keys -> done.accept(early != null && status().term() == before.term() ? early : keys),
+        failed);
   }
 
   /// Counts a client's read for the metrics. [#read] does not, because the node also calls it for

@@ -11,6 +11,7 @@ import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /// Reports changes of keys. Each node reports the changes that it has applied, so a watch goes on
 /// without a leader.
@@ -18,13 +19,13 @@ final class WatchService extends WatchGrpc.WatchImplBase {
   private static final long REPLIES_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
   private final ReplicatedStore store;
-  private final LocalClient local;
+  private final Supplier<WatchStarts> starts;
   private final ChangeNotifier notifier;
   private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
 
-  WatchService(ReplicatedStore store, LocalClient local, ChangeNotifier notifier) {
+  WatchService(ReplicatedStore store, Supplier<WatchStarts> starts, ChangeNotifier notifier) {
     this.store = store;
-    this.local = local;
+    this.starts = starts;
     this.notifier = notifier;
   }
 
@@ -58,7 +59,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     WatchStream stream =
         new WatchStream(
             store,
-            local,
+            starts.get(),
             notifier,
             (ServerCallStreamObserver<WatchResponse>) client,
             this::replyBytesMax,

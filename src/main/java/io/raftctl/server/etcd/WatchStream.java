@@ -9,7 +9,6 @@ import io.grpc.stub.StreamObserver;
 import io.raftctl.node.store.ChangeNotifier;
 import io.raftctl.node.store.KeyWatch;
 import io.raftctl.node.store.WatchOptions;
-import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
 import io.raftctl.proto.etcd.WatchRequest;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,7 +55,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private static final long REQUEST_BYTES = 100;
 
   private final ReplicatedStore store;
-  private final LocalClient local;
+  private final WatchStarts starts;
   private final ChangeNotifier notifier;
   private final ServerCallStreamObserver<WatchResponse> client;
   private final LongSupplier replyBytesMax;
@@ -63,8 +63,12 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private final Permissions permissions = CallAccess.current();
   private final RepeatedTask turns;
 
+  /// @param newest the newest revision of the cluster at the arrival of the request; null if the
+  ///   request does not need it
+  private record Arrival(WatchRequest request, @Nullable CompletableFuture<Long> newest) {}
+
   /// The requests without a reply, in their order.
-  private final Queue<WatchRequest> requests = new ConcurrentLinkedQueue<>();
+  private final Queue<Arrival> requests = new ConcurrentLinkedQueue<>();
 
   /// The size of these requests.
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -100,14 +104,6 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   private long nextId;
 
-  /// The number of requests that were taken from the queue.
-  private long taken;
-
-  /// The newest revision of the cluster when it was last read. That was after the arrival of the
-  /// first `readFor` requests, so it holds for all of them.
-  private long newest;
-
-  private long readFor;
   private boolean progressRequested;
   private boolean ended;
 
@@ -115,7 +111,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   /// @param onEnd called once, after the last reply
   WatchStream(
       ReplicatedStore store,
-      LocalClient local,
+      WatchStarts starts,
       ChangeNotifier notifier,
       ServerCallStreamObserver<WatchResponse> client,
       LongSupplier replyBytesMax,
@@ -123,7 +119,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     this.replyBytesMax = replyBytesMax;
     this.onEnd = onEnd;
     this.store = store;
-    this.local = local;
+    this.starts = starts;
     this.notifier = notifier;
     this.client = client;
     this.turns = new RepeatedTask("watch", Context.current().wrap(this::turn));
@@ -140,11 +136,24 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   @Override
   public void onNext(WatchRequest request) {
-    requests.add(request);
+    boolean needsLeader =
+        request.hasCreateRequest()
+            && (isOnlyNew(request.getCreateRequest()) || store.staleKeys() == null);
+    CompletableFuture<Long> newest = needsLeader ? starts.revision() : null;
+    requests.add(new Arrival(request, newest));
+    if (newest != null) {
+      var _ = newest.whenComplete((_, _) -> turns.request());
+    }
     if (waitingBytes.addAndGet(size(request)) <= WAITING_BYTES_MAX) {
       client.request(1);
     }
     turns.request();
+  }
+
+  /// As in etcd, revision -1 has no events, and counts as compacted only after a compaction.
+  private boolean isOnlyNew(WatchCreateRequest wanted) {
+    long start = wanted.getStartRevision();
+    return start == 0 || (start == -1 && store.keysOrNone().compactedRevision() == -1);
   }
 
   private static long size(WatchRequest request) {
@@ -187,15 +196,15 @@ final class WatchStream implements StreamObserver<WatchRequest> {
       return;
     }
     try {
-      for (WatchRequest request = next(requests); request != null; request = next(requests)) {
-        taken++;
-        answer(request);
-        answered(request);
+      while (canAnswerRequest()) {
+        Arrival arrival = requests.remove();
+        answer(arrival);
+        answered(arrival.request);
       }
       boolean reports = progressRequested || reportsDue || compactionReportsDue.get();
       boolean forAll = reports && compactionReportsDue.getAndSet(false);
       long revision = reports ? notifier.reportAll() : 0;
-      for (KeyWatch watch = next(due); watch != null; watch = next(due)) {
+      for (KeyWatch watch = nextDue(); watch != null; watch = nextDue()) {
         if (watches.get(watch.id()) == watch) {
           sendEvents(watch);
         }
@@ -228,9 +237,15 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     return halfClosed && requests.isEmpty() && !progressRequested && watches.isEmpty();
   }
 
-  /// The next element, if the client takes a reply.
-  private <E> @Nullable E next(Queue<E> queue) {
-    return client.isReady() ? queue.poll() : null;
+  /// Open watches go on while a new one waits for the leader.
+  private boolean canAnswerRequest() {
+    Arrival next = requests.peek();
+    return next != null && (next.newest == null || next.newest.isDone()) && client.isReady();
+  }
+
+  /// The next watch that is due, if the client takes a reply.
+  private @Nullable KeyWatch nextDue() {
+    return client.isReady() ? due.poll() : null;
   }
 
   private void end() {
@@ -251,16 +266,17 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
   }
 
-  private void answer(WatchRequest request) {
+  private void answer(Arrival arrival) {
+    WatchRequest request = arrival.request;
     switch (request.getRequestUnionCase()) {
-      case CREATE_REQUEST -> create(request.getCreateRequest());
+      case CREATE_REQUEST -> create(request.getCreateRequest(), arrival.newest);
       case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
       case PROGRESS_REQUEST -> progressRequested = true;
       case REQUESTUNION_NOT_SET -> {} // As in etcd.
     }
   }
 
-  private void create(WatchCreateRequest wanted) {
+  private void create(WatchCreateRequest wanted, @Nullable CompletableFuture<Long> newest) {
     // As in etcd, an empty key means the lowest possible key.
     ByteString first =
         wanted.getKey().isEmpty() ? ByteString.copyFrom(new byte[1]) : wanted.getKey();
@@ -273,7 +289,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     } else if (wanted.getWatchId() != 0 && isUsed(wanted.getWatchId())) {
       refuse("mvcc: duplicate watch ID provided on the WatchStream");
     } else {
-      begin(keys, wanted);
+      begin(keys, wanted, newest == null ? store.keysOrNone().revision() : answerOf(newest));
     }
   }
 
@@ -286,13 +302,18 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             .build());
   }
 
-  private void begin(KeyRange keys, WatchCreateRequest wanted) {
-    long start = wanted.getStartRevision();
-    // As in etcd, revision -1 has no events, and counts as compacted only after a compaction.
-    boolean onlyNew = start == 0 || (start == -1 && store.keysOrNone().compactedRevision() == -1);
-    boolean isNew = store.keySpace() == null; // This node has no revisions yet.
-    long now = onlyNew || isNew ? newestRevision(keys) : store.keysOrNone().revision();
-    long from = onlyNew ? now + 1 : start;
+  /// @throws StatusRuntimeException if no leader has answered. Clients then ask again, or ask
+  ///   another node
+  private static long answerOf(CompletableFuture<Long> newest) {
+    if (newest.isCompletedExceptionally()) {
+      throw Status.fromThrowable(newest.exceptionNow()).asRuntimeException();
+    }
+    return newest.resultNow();
+  }
+
+  /// @param now the newest revision
+  private void begin(KeyRange keys, WatchCreateRequest wanted, long now) {
+    long from = isOnlyNew(wanted) ? now + 1 : wanted.getStartRevision();
     KeyWatch watch =
         new KeyWatch(id(wanted.getWatchId()), keys, options(wanted), from, now, this::due);
     watches.put(watch.id(), watch);
@@ -330,38 +351,6 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   private boolean isUsed(long id) {
     return watches.containsKey(id) || compactedIds.contains(id);
-  }
-
-  /// The newest revision of the cluster, so that the watch reports no write that ended before the
-  /// watch began. This node may not know that revision yet. Without a leader, the result is the
-  /// newest revision of this node.
-  ///
-  /// One read serves all requests that are waiting, because it may take a long round trip.
-  private long newestRevision(KeyRange keys) {
-    if (taken > readFor) {
-      long arrived = taken + requests.size();
-      newest = readNewestRevision(keys);
-      readFor = arrived;
-    }
-    return newest;
-  }
-
-  private long readNewestRevision(KeyRange keys) {
-    RangeRequest count =
-        RangeRequest.newBuilder()
-            .setKey(ByteString.copyFrom(keys.start().buffer()))
-            .setCountOnly(true)
-            .build();
-    try {
-      return local.range(count).getHeader().getRevision();
-    } catch (InterruptedException e) {
-      throw Status.CANCELLED.asRuntimeException();
-    } catch (StatusRuntimeException noLeader) {
-      if (store.keySpace() == null) {
-        throw noLeader;
-      }
-      return store.keysOrNone().revision();
-    }
   }
 
   private void cancel(long id) {

@@ -164,6 +164,12 @@ public final class NodeGate implements Node {
   }
 
   @Override
+  public boolean hasCaughtUpOnce() {
+    Node there = node;
+    return there != null && there.hasCaughtUpOnce();
+  }
+
+  @Override
   public void close() {
     Node there = node;
     if (there != null) {

@@ -17,6 +17,7 @@ import io.raftctl.proto.etcd.LeaseGrpc;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.MemberAddRequest;
+import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.WatchCancelRequest;
@@ -73,6 +74,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Events that a real cluster seldom has.
 class OneNodeTest {
+  private static final RangeRequest GET =
+      RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+
   private OneNode one;
 
   @BeforeEach
@@ -279,6 +283,86 @@ class OneNodeTest {
           .extracting(WatchResponse::getWatchId)
           .isEqualTo(LongStream.range(0, 51).boxed().toList());
     }
+  }
+
+  /// jetcd does not wait for the reply to its request.
+  @Test
+  void writeWaitsUntilAnEarlierWatchKnowsItsRevision() throws Exception {
+    try (OneNode follower = OneNode.following(one.address);
+        RecordedWatches stream = new RecordedWatches(follower.channel)) {
+      follower.store.beginRevisions();
+      compact(1); // Otherwise the first read of the store submits a request.
+      CompletableFuture<Void> submitted = new CompletableFuture<>();
+      one.node.hold(); // The put needs no reply.
+      one.node.beforeSubmit = () -> submitted.complete(null);
+      CompletableFuture<Void> confirmed = new CompletableFuture<>();
+      one.node.beforeState = confirmed::join;
+      stream.send(watch("k").build());
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+      var _ = KVGrpc.newFutureStub(follower.channel).put(put);
+      var _ = KVGrpc.newFutureStub(follower.channel).range(GET);
+      Await.until(
+          "the later read has reached the leader", () -> one.node.counters().reads.sum() == 2);
+      assertThat(submitted).isNotDone();
+
+      confirmed.complete(null);
+      assertThat(submitted).succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
+  /// The write comes through another node, or through a route that is not held back.
+  @Test
+  void watchReportsAWriteThatIsAppliedWhileTheLeaderIsConfirmed() throws Exception {
+    put("k");
+    one.node.beforeState = () -> put("k");
+    try (RecordedWatches stream = new RecordedWatches(one.channel)) {
+      stream.send(watch("k").build());
+      Await.until("the watch gets an event", () -> stream.replies().size() == 2);
+      assertThat(stream.replies().getLast().getEventsList())
+          .extracting(event -> event.getKv().getModRevision())
+          .containsExactly(3L);
+    }
+  }
+
+  /// Its keys are those of its last snapshot.
+  @Test
+  void nodeThatHasNotCaughtUpSinceItsStartUsesTheLeadersKeys() throws Exception {
+    put("k");
+    put("k");
+    try (OneNode follower = OneNode.following(one.address);
+        RecordedWatches stream = new RecordedWatches(follower.channel)) {
+      follower.store.beginRevisions();
+      follower.node.caughtUpOnce = false;
+      RangeRequest stale = GET.toBuilder().setSerializable(true).build();
+      assertThat(KVGrpc.newBlockingStub(follower.channel).range(stale).getCount()).isOne();
+      assertThat(stream.create(watch("k").setStartRevision(2).build()).getHeader().getRevision())
+          .isEqualTo(3);
+    }
+    one.node.caughtUpOnce = false;
+    assertThat(health(Map.of())).isEqualTo(503);
+  }
+
+  /// It could not tell new writes from those that it lacks.
+  @Test
+  void nodeWithoutALeaderBeginsNoWatchOfNewChanges() throws Exception {
+    one.node.halted = "stopped"; // The read then fails without further attempts.
+    one.node.answer = new Answer.Unavailable("no majority answers");
+    BlockingClientCall<WatchRequest, WatchResponse> stream =
+        WatchGrpc.newBlockingV2Stub(one.channel).watch();
+    create(stream, watch("k").setStartRevision(2));
+    stream.write(WatchRequest.newBuilder().setCreateRequest(watch("k")).build());
+    assertThatThrownBy(stream::read).hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
+  void readThatWaitsWhileItsTokenIsRevokedIsRefused() throws Exception {
+    String token = Tokens.create();
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
+    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    one.node.beforeState = () -> one.node.tokens = TokenTable.EMPTY;
+    Credentials client = new Credentials(null, token, true);
+    RouteResponse answer = answer(client, Permissions.ALL, "/v3/kv/range", "{\"key\":\"YQ==\"}");
+    assertThat(new String(answer.body(), UTF_8)).contains("the token is unknown or revoked");
   }
 
   /// Clients in Java open a stream for each watch, and the number of streams is limited.

@@ -85,6 +85,23 @@ class WatchServiceTest {
     }
   }
 
+  /// jetcd does not wait for the reply to its request.
+  @Test
+  void watchReportsTheNextWriteOfItsClientAndNoEarlierOne() {
+    for (int i = 0; i < 90; i++) {
+      Channel node = nodes.channels().get(i % 3);
+      assertThat(put("next/k", ByteString.EMPTY)).isPositive();
+      try (RecordedWatches stream = new RecordedWatches(node)) {
+        stream.send(prefix("next").build());
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("next/k")).build();
+        long revision = KVGrpc.newBlockingStub(node).put(put).getHeader().getRevision();
+        Await.until("the watch gets an event", () -> stream.replies().size() > 1);
+        assertThat(stream.replies().get(1).getEvents(0).getKv().getModRevision())
+            .isEqualTo(revision);
+      }
+    }
+  }
+
   /// As in etcd, where this holds until the first compaction.
   @Test
   void watchFromRevisionMinusOneGetsOnlyNewEvents() {

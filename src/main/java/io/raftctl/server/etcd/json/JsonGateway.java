@@ -186,7 +186,8 @@ public final class JsonGateway implements Routes {
     call.start(messages);
   }
 
-  /// Checks whether a leader answers, and whether both the leader and this node have room.
+  /// Checks whether a leader answers, whether this node has caught up since its start, and whether
+  /// both have room.
   ///
   /// @param mayBeFull whether a node without room is healthy too. Probes that restart an unhealthy
   ///   node ask for that, because a restart makes no room
@@ -194,7 +195,7 @@ public final class JsonGateway implements Routes {
     NodeStatus now = served.node().status();
     boolean hasRoom = mayBeFull || !(now.diskFull() || now.memoryFull());
     NodeId leader = now.leader();
-    if (!hasRoom || leader == null) {
+    if (!hasRoom || leader == null || !served.node().hasCaughtUpOnce()) {
       done.accept(health(false));
       return;
     }
