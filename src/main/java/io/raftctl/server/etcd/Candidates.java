@@ -17,7 +17,6 @@ import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.statemachine.store.keyspace.StoreException;
 
 /// The clients that want the same lock, or to win the same election.
@@ -103,19 +102,33 @@ final class Candidates {
 
   /// Waits until no older key is left. If the wait fails, or if the client has lost its permission
   /// meanwhile, the key of the candidate is deleted.
-  void awaitVictory(Candidate candidate) throws InterruptedException {
+  ///
+  /// @param expired the error if the key of the candidate is gone, as after the end of its lease
+  /// @return the header of a revision at which the candidate had the oldest key
+  ResponseHeader awaitVictory(Candidate candidate, String expired) throws InterruptedException {
     RangeRequest lastOlder =
         oldestFirst()
             .setSortOrder(SortOrder.DESCEND)
             .setMaxCreateRevision(candidate.revision() - 1)
             .build();
+    // One read shows both the older keys and the own one.
+    TxnRequest look =
+        TxnRequest.newBuilder()
+            .addCompare(candidate.hasRevision())
+            .addSuccess(RequestOp.newBuilder().setRequestRange(lastOlder))
+            .build();
     try {
-      RangeResponse older = local.range(lastOlder);
-      while (older.getKvsCount() > 0) {
-        awaitDeletion(older.getKvs(0).getKey(), older.getHeader().getRevision() + 1);
-        older = local.range(lastOlder);
+      while (true) {
+        TxnResponse found = local.txn(look);
+        if (!found.getSucceeded()) {
+          throw Status.UNKNOWN.withDescription(expired).asRuntimeException();
+        }
+        RangeResponse older = found.getResponses(0).getResponseRange();
+        if (older.getKvsCount() == 0) {
+          return found.getHeader();
+        }
+        awaitDeletion(older.getKvs(0).getKey(), found.getHeader().getRevision() + 1);
       }
-      CallAccess.checkAgain();
     } catch (InterruptedException | StatusRuntimeException e) {
       LocalClient.runAfterCall(() -> local.txn(leaving(candidate)));
       throw e;

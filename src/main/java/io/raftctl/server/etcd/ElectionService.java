@@ -23,6 +23,8 @@ import io.raftctl.statemachine.store.keyspace.StoreException;
 
 /// Elects a leader among the clients that campaign.
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
+  private static final String NOT_LEADER = "election: not leader";
+
   private final LocalClient local;
 
   ElectionService(LocalClient local) {
@@ -40,7 +42,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
           if (!entry.value().equals(request.getValue())) {
             var _ = proclaim(own, request.getValue());
           }
-          candidates.awaitVictory(own);
+          var _ = candidates.awaitVictory(own, NOT_LEADER);
           client.onNext(
               CampaignResponse.newBuilder()
                   .setHeader(entry.header())
@@ -56,9 +58,11 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   private ResponseHeader proclaim(Candidates.Candidate leader, ByteString value)
       throws InterruptedException {
-    TxnResponse reply = local.txn(Candidates.announcing(leader, value));
-    if (!reply.getSucceeded()) {
-      throw error("election: not leader");
+    // The condition for revision 0 would hold for a key that is gone, and create it again.
+    TxnResponse reply =
+        leader.revision() == 0 ? null : local.txn(Candidates.announcing(leader, value));
+    if (reply == null || !reply.getSucceeded()) {
+      throw error(NOT_LEADER);
     }
     return reply.getHeader();
   }

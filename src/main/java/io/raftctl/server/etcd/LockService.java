@@ -1,14 +1,12 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
 import io.raftctl.proto.etcd.LockGrpc;
 import io.raftctl.proto.etcd.LockRequest;
 import io.raftctl.proto.etcd.LockResponse;
-import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeResponse;
+import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.UnlockRequest;
 import io.raftctl.proto.etcd.UnlockResponse;
 
@@ -28,13 +26,9 @@ final class LockService extends LockGrpc.LockImplBase {
           Candidates candidates = new Candidates(local, request.getName());
           Candidates.Entry entry = candidates.enter(request.getLease(), ByteString.EMPTY);
           ByteString key = entry.candidate().key();
-          candidates.awaitVictory(entry.candidate());
-          // The lease may have ended during the wait.
-          RangeResponse own = local.range(RangeRequest.newBuilder().setKey(key).build());
-          if (own.getKvsCount() == 0) {
-            throw Status.UNKNOWN.withDescription("mutex: session is expired").asRuntimeException();
-          }
-          client.onNext(LockResponse.newBuilder().setHeader(own.getHeader()).setKey(key).build());
+          ResponseHeader header =
+              candidates.awaitVictory(entry.candidate(), "mutex: session is expired");
+          client.onNext(LockResponse.newBuilder().setHeader(header).setKey(key).build());
         });
   }
 

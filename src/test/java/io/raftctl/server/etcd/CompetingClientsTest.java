@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -15,6 +16,7 @@ import io.raftctl.proto.etcd.LeaderRequest;
 import io.raftctl.proto.etcd.LeaderResponse;
 import io.raftctl.proto.etcd.LeaseGrantRequest;
 import io.raftctl.proto.etcd.LeaseGrpc;
+import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LockGrpc;
 import io.raftctl.proto.etcd.LockRequest;
 import io.raftctl.proto.etcd.ProclaimRequest;
@@ -25,6 +27,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
 import io.raftctl.transport.Address;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -140,6 +143,39 @@ class CompetingClientsTest {
     record(() -> elections.proclaim(ProclaimRequest.getDefaultInstance()));
     record(() -> elections.resign(ResignRequest.newBuilder().setLeader(leader).build()));
     record(() -> elections.resign(ResignRequest.getDefaultInstance()));
+  }
+
+  /// etcd 3.4.23 tells such a candidate that it has won.
+  @Test
+  void clientWhoseKeyIsGoneWinsNothing() throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder)) {
+      Channel node = nodes.channels().getFirst();
+      LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(node);
+      for (long lease : List.of(1L, 2L, 3L)) {
+        var _ = leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
+      }
+      ElectionGrpc.ElectionBlockingStub elections = ElectionGrpc.newBlockingStub(node);
+      LeaderKey first = elections.campaign(campaign(1, "first")).getLeader();
+      Future<?> expired = ElectionGrpc.newFutureStub(node).campaign(campaign(2, "second"));
+      Future<?> unlocked = LockGrpc.newFutureStub(node).lock(lock(3));
+      awaitKeys(node, 3);
+
+      var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(2).build());
+      UnlockRequest unlock = UnlockRequest.newBuilder().setKey(key("name/3")).build();
+      var _ = LockGrpc.newBlockingStub(node).unlock(unlock);
+      Future<?> again = LockGrpc.newFutureStub(node).lock(lock(3)); // Its key has the same name.
+      awaitKeys(node, 2);
+      var _ = elections.resign(ResignRequest.newBuilder().setLeader(first).build());
+
+      Duration wait = Duration.ofSeconds(30);
+      assertThat(again).succeedsWithin(wait);
+      assertThat(expired).failsWithin(wait).withThrowableThat().withMessageContaining("not leader");
+      assertThat(unlocked).failsWithin(wait).withThrowableThat().withMessageContaining("expired");
+      for (LeaderKey gone : List.of(first, first.toBuilder().clearRev().build())) {
+        ProclaimRequest proclaim = ProclaimRequest.newBuilder().setLeader(gone).build();
+        assertThatThrownBy(() -> elections.proclaim(proclaim)).hasMessageContaining("not leader");
+      }
+    }
   }
 
   @Test
