@@ -27,6 +27,9 @@ public record AllowedRoutes(Routes routes, AccessControl access, boolean hasPage
     implements Routes {
   private static final Set<String> FOR_ALL = Set.of("/livez", "/readyz", "/test");
 
+  /// The services of etcd check the reads of `/v3` and `/kv` again themselves.
+  private static final Set<String> READS_THAT_WAIT = Set.of("GET /v1/log", "POST /v1/read");
+
   /// The form has the address of the page, so that the browser keeps the part after `#`, which
   /// names a moment.
   private static final String LOGIN = "POST /";
@@ -51,9 +54,7 @@ public record AllowedRoutes(Routes routes, AccessControl access, boolean hasPage
       if (RequiredRole.showsAllKeys(route) || isPage(route)) {
         requireAllKeys(client);
       }
-      routes.handle(
-          request.allowed(client),
-          answer -> done.accept(answer.whileAllowed(() -> checkAgain(request))));
+      routes.handle(request.allowed(client), answer -> done.accept(ifAllowed(request, answer)));
     } catch (RequestException refusal) {
       boolean needsToken = isPage(request.route()) && refusal.code() == ErrorCode.DENIED;
       done.accept(needsToken ? form(refusal.httpStatus(), "") : JsonText.problem(refusal));
@@ -72,6 +73,19 @@ public record AllowedRoutes(Routes routes, AccessControl access, boolean hasPage
               .formatted(client.holder(), client.prefix()),
           "use a token without --prefix");
     }
+  }
+
+  /// A read may have waited, and shows the state after that time. A request that changes something
+  /// gets its answer in any case, because a refusal would say that it was not done.
+  private RouteResponse ifAllowed(RouteRequest request, RouteResponse answer) {
+    if (READS_THAT_WAIT.contains(request.route())) {
+      try {
+        checkAgain(request);
+      } catch (RequestException refusal) {
+        return JsonText.problem(refusal);
+      }
+    }
+    return answer.whileAllowed(() -> checkAgain(request));
   }
 
   private void checkAgain(RouteRequest request) throws RequestException {

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /// The routes of the operators' port, for clients without a certificate.
@@ -43,7 +45,7 @@ class AllowedRoutesTest {
   private AllowedRoutes routes;
 
   /// Answers each request with the prefix that its client may use. While it writes the answer to
-  /// `/long`, all tokens are revoked.
+  /// `/long`, or handles a request with the parameter `revoke`, all tokens are revoked.
   private final Routes behind =
       new Routes() {
         @Override
@@ -51,6 +53,9 @@ class AllowedRoutesTest {
           if (request.path().equals("/long")) {
             done.accept(RouteResponse.streamed(200, "text/plain", this::writeLong));
             return;
+          }
+          if (request.query().containsKey("revoke")) {
+            node.tokens = TokenTable.EMPTY;
           }
           String prefix = "prefix '" + request.permissions().prefix() + "'";
           done.accept(new RouteResponse(200, "text/plain", prefix.getBytes(UTF_8)));
@@ -102,6 +107,13 @@ class AllowedRoutesTest {
         answers::add);
     assertThat(answers).hasSize(1);
     return answers.getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"GET, /v1/log, 403", "POST, /v1/read, 403", "POST, /v3/kv/txn, 200"})
+  void onlyAReadIsRefusedIfItsTokenIsRevokedWhileItWaits(String method, String path, int status) {
+    assertThat(ask(HttpMethod.valueOf(method), path + "?revoke", token, "").status())
+        .isEqualTo(status);
   }
 
   private static String text(RouteResponse answer) {
