@@ -2585,7 +2585,7 @@ function _picocli_raftctl_torture() {
   local flag_opts="'-h' '--help' '--tls'"
   local arg_opts="'-o' '--output' '--rounds' '--time' '-n' '--nodes' '--cluster' '-e' '--endpoints' '--operators' '--workload' '--nemesis' '--rate' '--seed' '--history' '--report' '--data'"
   local FORMAT_option_args=("text" "json") # --output values
-  local WORKLOAD_option_args=("register" "append" "lock" "lease-lock" "bank") # --workload values
+  local WORKLOAD_option_args=("register" "append" "lock" "lease-lock" "bank" "watch") # --workload values
   local FAULT_option_args=("kill" "pause" "partition" "disk" "clock" "restart" "membership") # --nemesis values
 
   type compopt &>/dev/null && compopt +o default

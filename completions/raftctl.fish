@@ -461,7 +461,7 @@ complete -c raftctl -n '__raftctl_runs torture' -l tls -d 'Use TLS in the tempor
 complete -c raftctl -n '__raftctl_runs torture' -l cluster -x -d 'Test this detached local cluster, not a temporary one.'
 complete -c raftctl -n '__raftctl_runs torture' -s e -l endpoints -x -d 'Test a remote cluster; one address is enough.'
 complete -c raftctl -n '__raftctl_runs torture' -l operators -x -d 'With -e: the voters'\'' --http addresses, for disk and clock faults.'
-complete -c raftctl -n '__raftctl_runs torture' -l workload -x -a 'register append lock lease-lock bank' -d 'Checked operations: register, append, lock, lease-lock, bank (default: register).'
+complete -c raftctl -n '__raftctl_runs torture' -l workload -x -a 'register append lock lease-lock bank watch' -d 'Checked operations: register, append, lock, lease-lock, bank, watch (default: register).'
 complete -c raftctl -n '__raftctl_runs torture' -l nemesis -x -a 'kill pause partition disk clock restart membership' -d 'Faults to inject (default: all that are possible).'
 complete -c raftctl -n '__raftctl_runs torture' -l rate -x -d 'Commands a second (default: 500).'
 complete -c raftctl -n '__raftctl_runs torture' -l seed -x -d 'Random seed of the faults (default: a new one).'

@@ -195,7 +195,8 @@ class TortureEndToEndTest {
     assertThat(workload.err())
         .hasLineCount(1)
         .contains(
-            "unknown --workload 'flood'; choose from register, append, lock, lease-lock, bank");
+            "unknown --workload 'flood'; choose from register, append, lock, lease-lock, bank,"
+                + " watch");
     ProcessRun both = refused("torture", "--history", "both", "--report", "./both");
     both.assertExit(2);
     assertThat(both.err()).hasLineCount(1).contains("--history and --report name the same file");
@@ -203,6 +204,9 @@ class TortureEndToEndTest {
     plain.assertExit(2);
     assertThat(plain.err())
         .contains("--tls applies to a temporary cluster only; remove either this option or -e");
+    ProcessRun compacting = refused("torture", "--workload", "watch", "-e", "127.0.0.1:1");
+    compacting.assertExit(2);
+    assertThat(compacting.err()).contains("compacts the history of all keys");
     refused("torture", "--rounds", "0").assertExit(2);
     refused("torture", "-n", "10").assertExit(2);
   }

@@ -217,6 +217,11 @@ public final class TortureCommand implements Subcommand {
             "remove either this option or " + (remote ? "-e" : "--cluster"));
       }
     }
+    if (remote && Workload.WATCH.word().equals(workload.getValue())) {
+      throw ClusterException.usage(
+          "--workload watch compacts the history of all keys, so it needs a local cluster",
+          "remove either this option or -e");
+    }
     if (operators.getValue() != null && !remote) {
       throw ClusterException.usage("--operators needs -e", "add -e HOST:PORT");
     }

@@ -17,6 +17,7 @@ import io.raftctl.torture.TorturePlan;
 import io.raftctl.torture.TortureResult;
 import io.raftctl.torture.count.Tally;
 import io.raftctl.torture.nemesis.Fault;
+import io.raftctl.torture.workload.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -127,6 +128,9 @@ final class TortureReport implements RoundListener {
               "%d operations of the %s workload: linearizable in every round"
                   .formatted(
                       rounds.stream().mapToInt(Round::operations).sum(), plan.workload().word()));
+          if (plan.workload() == Workload.WATCH) {
+            report.line("each watch reported each change once and in order");
+          }
         }
         yield ExitCode.DONE;
       }

@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The operations that one client repeats on the shared objects. Owned by its thread.
 abstract sealed class Routine
-    permits AppendRoutine, BankRoutine, LeaseLockRoutine, LockRoutine, RegisterRoutine {
+    permits AppendRoutine,
+        BankRoutine,
+        LeaseLockRoutine,
+        LockRoutine,
+        RegisterRoutine,
+        WatchRoutine {
   final RecordingClient client;
 
   /// The keys of the objects; at least one.

@@ -6,9 +6,11 @@ import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Operation.Result;
 import io.raftctl.linearizability.Value;
 import io.raftctl.torture.chart.ResponseTimeline;
+import io.raftctl.torture.watch.Watchers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +34,11 @@ public final class Workers implements AutoCloseable {
   private final Workload workload;
   private final List<String> keys;
   private final FencingTokens tokens = new FencingTokens();
+
+  /// Null unless the workload is [Workload#WATCH].
+  private final @Nullable Watchers watchers;
+
+  private Optional<String> brokenByWatch = Optional.empty();
   private final RecordingClient first;
   private final Routine reader;
   private final List<RecordingClient> clients = new ArrayList<>();
@@ -59,6 +66,10 @@ public final class Workers implements AutoCloseable {
         IntStream.rangeClosed(1, workload.keys())
             .mapToObj(it -> prefix + workload.prefix() + it)
             .toList();
+    this.watchers =
+        workload == Workload.WATCH
+            ? new Watchers(endpoints, prefix + workload.prefix(), keys.getFirst(), keys.getLast())
+            : null;
     this.first = new RecordingClient(endpoints, recorder, timeline, TIMEOUT);
     this.reader = routine(first, new Random(0));
     for (int i = 0; i < CLIENTS; i++) {
@@ -76,6 +87,9 @@ public final class Workers implements AutoCloseable {
       case LOCK -> new LockRoutine(client, keys, random);
       case LEASE_LOCK -> new LeaseLockRoutine(client, keys, random, tokens);
       case BANK -> new BankRoutine(client, keys, random);
+      case WATCH ->
+          new WatchRoutine(
+              client, keys.subList(0, keys.size() - 1), random, Objects.requireNonNull(watchers));
     };
   }
 
@@ -87,7 +101,10 @@ public final class Workers implements AutoCloseable {
   ///
   /// @throws ClusterException if an object cannot be created
   public void start() throws ClusterException, InterruptedException {
-    for (String key : keys) {
+    if (watchers != null) {
+      watchers.begin();
+    }
+    for (String key : keys.reversed()) { // The compaction needs changes after the quiet key's.
       switch (workload) {
         case REGISTER -> {} // Registers begin without a value.
         case APPEND -> {
@@ -99,7 +116,11 @@ public final class Workers implements AutoCloseable {
         case LOCK -> make(key, LockRoutine.FREE);
         case LEASE_LOCK -> makeRegister(key, LeaseLockRoutine.UNWRITTEN);
         case BANK -> makeRegister(key, BankRoutine.OPENED);
+        case WATCH -> makeRegister(key, first.newValue());
       }
+    }
+    if (watchers != null) {
+      watchers.startCompactions();
     }
     for (Routine routine : routines) {
       threads.add(Thread.ofPlatform().daemon().name("worker").start(() -> work(routine)));
@@ -139,14 +160,20 @@ public final class Workers implements AutoCloseable {
   }
 
   /// Stops the clients, and waits until all their operations have ended.
-  public void finish() throws InterruptedException {
+  ///
+  /// @throws ClusterException if the quiet key of the watches cannot be written
+  public void finish() throws ClusterException, InterruptedException {
     stopped = true;
     for (Thread thread : threads) {
       thread.join();
     }
+    if (watchers != null) {
+      makeRegister(keys.getLast(), first.newValue());
+    }
   }
 
-  /// Reads every object once more for the history, after the clients have finished.
+  /// Reads every object once more for the history, after the clients have finished. Also waits for
+  /// the last events of the watches.
   ///
   /// @throws ClusterException if an object cannot be read
   public void readBack() throws ClusterException, InterruptedException {
@@ -155,6 +182,9 @@ public final class Workers implements AutoCloseable {
         throw ClusterException.negative(
             "the cluster did not answer a read of " + key, "see 'raftctl status'");
       }
+    }
+    if (watchers != null) {
+      brokenByWatch = watchers.violation();
     }
   }
 
@@ -176,7 +206,8 @@ public final class Workers implements AutoCloseable {
     return Stream.concat(Stream.of(reader), routines.stream())
         .flatMap(it -> it.broken().stream())
         .findFirst()
-        .or(tokens::broken);
+        .or(tokens::broken)
+        .or(() -> brokenByWatch);
   }
 
   @Override
@@ -185,5 +216,8 @@ public final class Workers implements AutoCloseable {
     threads.forEach(Thread::interrupt);
     clients.forEach(RecordingClient::close);
     first.close();
+    if (watchers != null) {
+      watchers.close();
+    }
   }
 }

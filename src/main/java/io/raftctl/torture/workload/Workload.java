@@ -20,7 +20,11 @@ public enum Workload {
   LEASE_LOCK("fenced", 2, Models.REGISTER),
 
   /// Accounts under one key, between which clients move money.
-  BANK("bank", 1, Models.REGISTER);
+  BANK("bank", 1, Models.REGISTER),
+
+  /// Registers that clients watch while the history is compacted. The last one is quiet: it is
+  /// written only before and after the fault.
+  WATCH("watched", 3, Models.REGISTER);
 
   private final String prefix;
   private final int keys;

@@ -3,7 +3,7 @@
 /// ```
 /// Workers ── a thread each ──> Routine ──> RecordingClient ──┬──> the cluster
 ///                   RegisterRoutine, AppendRoutine,          └──> Recorder ──> a history
-///         LockRoutine, LeaseLockRoutine, BankRoutine
+///         LockRoutine, LeaseLockRoutine, BankRoutine, WatchRoutine
 /// ```
 ///
 /// Read [io.raftctl.torture.workload.RecordingClient] first: it defines the results that a client

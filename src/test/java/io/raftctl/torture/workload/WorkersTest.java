@@ -107,6 +107,18 @@ class WorkersTest {
     }
   }
 
+  /// The checker expects only puts, so the deletion looks like a gap.
+  @Test
+  void violationOfTheWatchesIsReported() throws Exception {
+    try (Workers workers = workers(Workload.WATCH)) {
+      workers.start();
+      assertThat(others.submit("del t-watched3")).isInstanceOf(Outcome.Done.class);
+      workers.finish();
+      workers.readBack();
+      assertThat(workers.broken()).contains("no watch reported version 2 of t-watched3");
+    }
+  }
+
   /// The clients have no timeline, so each of them fails at its first answer.
   @Test
   void failedClientIsReported() throws Exception {
