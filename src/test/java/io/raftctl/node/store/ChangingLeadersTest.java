@@ -139,7 +139,7 @@ class ChangingLeadersTest {
   @Test
   void noLeaseEndsEarly() throws StoreException {
     for (int round = 0; round < 300; round++) {
-      long seconds = 2 + random.nextInt(8);
+      long seconds = 2L + random.nextInt(8);
       grant(seconds);
       long renewed = now;
       while (exists()) {
