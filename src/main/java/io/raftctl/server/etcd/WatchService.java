@@ -11,21 +11,21 @@ import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /// Reports changes of keys. Each node reports the changes that it has applied, so a watch goes on
 /// without a leader.
 final class WatchService extends WatchGrpc.WatchImplBase {
-  private static final long REPLY_BYTES_MAX = 16 << 20;
   private static final long REPLIES_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
 
   private final ReplicatedStore store;
-  private final LocalClient local;
+  private final Supplier<WatchStarts> starts;
   private final ChangeNotifier notifier;
   private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
 
-  WatchService(ReplicatedStore store, LocalClient local, ChangeNotifier notifier) {
+  WatchService(ReplicatedStore store, Supplier<WatchStarts> starts, ChangeNotifier notifier) {
     this.store = store;
-    this.local = local;
+    this.starts = starts;
     this.notifier = notifier;
   }
 
@@ -43,7 +43,9 @@ final class WatchService extends WatchGrpc.WatchImplBase {
   /// together may occupy only a part of the heap, even if no client reads its reply.
   private long replyBytesMax() {
     return Math.clamp(
-        REPLIES_BYTES_MAX / Math.max(1, streams.size()), KeyWatch.REPLY_BYTES_MIN, REPLY_BYTES_MAX);
+        REPLIES_BYTES_MAX / Math.max(1, streams.size()),
+        KeyWatch.REPLY_BYTES_MIN,
+        KeyWatch.REPLY_BYTES_MAX);
   }
 
   /// Sends the current revision to watches that asked for progress reports, unless they got events
@@ -57,7 +59,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     WatchStream stream =
         new WatchStream(
             store,
-            local,
+            starts.get(),
             notifier,
             (ServerCallStreamObserver<WatchResponse>) client,
             this::replyBytesMax,
