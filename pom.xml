@@ -36,8 +36,8 @@
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <formatter.version>1.36.0</formatter.version>
-    <junit.version>5.14.4</junit.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <junit.version>5.14.5</junit.version>
+    <jspecify.version>1.0.1</jspecify.version>
   </properties>
 
   <build>

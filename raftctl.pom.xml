@@ -33,13 +33,22 @@
     <raftctl.jar>${project.basedir}/dist/raftctl.jar</raftctl.jar>
     <raftctl.launcher>${project.basedir}/dist/raftctl</raftctl.launcher>
 
-    <grpc.version>1.83.1</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
     <picocli.version>4.7.7</picocli.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <!-- Netty reads all bytes from the network, and gRPC is slow to ask for its security releases. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
@@ -94,7 +103,7 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.14.0</version>
+      <version>2.15.0</version>
     </dependency>
     <dependency>
       <groupId>com.grack</groupId>
@@ -153,7 +162,7 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
-      <version>1.5.0</version>
+      <version>1.5.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
