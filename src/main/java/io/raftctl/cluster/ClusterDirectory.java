@@ -2,6 +2,7 @@ package io.raftctl.cluster;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.request.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -194,7 +195,7 @@ public final class ClusterDirectory {
   boolean prepare() throws ClusterException {
     boolean missing = Files.notExists(path);
     try {
-      Files.createDirectories(path);
+      PrivateFiles.createDirectory(path);
       if (!Files.exists(path.resolve(DESCRIPTION)) && !isUnused()) {
         throw ClusterException.local(
             path + " contains files that do not belong to a cluster",

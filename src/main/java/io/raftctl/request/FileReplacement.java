@@ -9,6 +9,7 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The new content of a file, which takes the place of the old content in one step.
@@ -36,12 +37,22 @@ public final class FileReplacement implements AutoCloseable {
     this.atExit = atExit;
   }
 
-  /// Begins the new content of a file.
+  /// Begins the new content of a file. Only its owner can read the new file.
   public static FileReplacement of(Path file) throws IOException {
+    return begin(file, PrivateFiles.FILE);
+  }
+
+  /// The same for a file without users' values, which gets the usual permissions.
+  public static FileReplacement ofPublic(Path file) throws IOException {
+    return begin(file);
+  }
+
+  private static FileReplacement begin(Path file, FileAttribute<?>... attributes)
+      throws IOException {
     Path target = behindLinks(file);
     String own = Long.toHexString(ThreadLocalRandom.current().nextLong());
     Path temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
-    Files.createFile(temporary); // Unlike the next line, it tells why it fails.
+    Files.createFile(temporary, attributes); // Unlike the next line, it tells why it fails.
     FileOutputStream content = new FileOutputStream(temporary.toFile());
     Thread atExit = new Thread(() -> deleteQuietly(temporary), "end of " + temporary);
     try {
@@ -79,9 +90,12 @@ public final class FileReplacement implements AutoCloseable {
     return content;
   }
 
-  /// Replaces the old content.
+  /// Replaces the old content. The file gets no permission that it did not have.
   public void finish() throws IOException {
     content.close();
+    if (Files.exists(target)) {
+      PrivateFiles.limit(temporary, Files.getPosixFilePermissions(target));
+    }
     Files.move(
         temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }

@@ -44,7 +44,7 @@ record ReadyFile(@Nullable Path path) {
     if (path == null) {
       return;
     }
-    try (FileReplacement file = FileReplacement.of(path)) {
+    try (FileReplacement file = FileReplacement.ofPublic(path)) {
       file.content().write((line + "\n").getBytes(UTF_8));
       file.finish();
     } catch (IOException e) {

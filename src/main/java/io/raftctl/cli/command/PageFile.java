@@ -6,8 +6,10 @@ import io.raftctl.client.FileErrors;
 import io.raftctl.events.RepetitionFilter;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.request.FileReplacement;
+import io.raftctl.request.PrivateFiles;
 import io.raftctl.simulation.observers.RunEvents;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -85,13 +87,24 @@ public final class PageFile {
     }
   }
 
-  /// Writes a page. If that fails, for example because the disk is full, an earlier file stays,
-  /// provided that its directory is writable.
+  /// Writes a page without users' values, which others may read.
+  public void publish(String title) throws IOException {
+    try {
+      Files.writeString(file, page.html(title), UTF_8);
+    } catch (IOException e) {
+      throw unwritable(file, e);
+    }
+  }
+
+  /// Writes a page that only its owner can read. If that fails, for example because the disk is
+  /// full, an earlier file stays, provided that its directory is writable.
   public static void write(Path file, String html) throws IOException {
     Path target = isSpecial(file) ? file : FileReplacement.behindLinks(file);
     Path folder = target.getParent();
     if (folder == null || !Files.isWritable(folder) || isSpecial(file)) {
-      Files.writeString(target, html, UTF_8);
+      try (OutputStream page = PrivateFiles.open(target)) {
+        page.write(html.getBytes(UTF_8));
+      }
       return;
     }
     try (FileReplacement page = FileReplacement.of(target)) {
