@@ -133,9 +133,11 @@ public final class CertificateAuthority {
             new Extended(
                 Extension.extendedKeyUsage,
                 new ExtendedKeyUsage(
-                    new KeyPurposeId[] {
-                      KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                    })),
+                    names.clients().isEmpty()
+                        ? new KeyPurposeId[] {
+                          KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                        }
+                        : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth})),
             new Extended(
                 Extension.subjectAlternativeName,
                 new GeneralNames(alternatives.toArray(GeneralName[]::new))));

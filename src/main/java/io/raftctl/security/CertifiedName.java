@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /// The names for which a certificate was issued.
 ///
 /// Certificates of `raftctl cert` name a node or a client, in a URI such as `urn:raftctl:node:2`.
-/// Other certificates name hosts, or a client in their subject.
+/// Other certificates name hosts, or a client in their subject. A certificate that is not for
+/// servers ([CertificateUse]) names a client, whichever hosts or nodes it lists.
 ///
 /// @param nodes the ids of nodes; usually one at most
 /// @param clients the names of clients; usually one at most
@@ -113,6 +114,12 @@ public record CertifiedName(
         && !subject.isEmpty()) {
       // Certificates of other authorities may name a client only in their subject.
       clients.add(subject);
+    }
+    if (!CertificateUse.SERVER.isAllowedBy(certificate)) {
+      nodes.clear();
+      if (clients.isEmpty()) {
+        clients.add(subject.isEmpty() ? String.join(", ", hosts) : subject);
+      }
     }
     return new CertifiedName(nodes, clients, hosts, roles);
   }

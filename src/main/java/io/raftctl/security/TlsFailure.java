@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class TlsFailure {
   private static final String ALERT = "Received fatal alert: ";
 
+  static final String NOT_FOR_CLIENTS =
+      "is not for clients: its extended key usage lacks clientAuth";
+
   private TlsFailure() {}
 
   /// The failure of TLS among the causes of a failure; null if there is none.
@@ -52,6 +55,21 @@ public final class TlsFailure {
         || message.startsWith("not an SSL/TLS record");
   }
 
+  /// The reason why a port has refused a client's versions or cipher suites; null if it has not.
+  public static @Nullable String disagreement(SSLException failure) {
+    String message = String.valueOf(failure.getMessage());
+    if (alert(failure) != null) {
+      return null;
+    }
+    if (message.contains("(protocol_version)")) {
+      return "its version of TLS is too old; nodes accept 1.2 and 1.3, or only 1.3 with"
+          + " --tls-min-version TLS1.3";
+    }
+    return message.contains("no cipher suites in common")
+        ? "it offers no cipher suite with ECDHE and either AES-GCM or ChaCha20 that fits the key"
+        : null;
+  }
+
   /// Whether one side does not trust the certificate of the other one. No request was read then.
   public static boolean isDistrust(Throwable failure) {
     String alert = alert(failure);
@@ -83,7 +101,7 @@ public final class TlsFailure {
   }
 
   /// Describes the certificate of this process. The other side does not say why it refuses the
-  /// certificate, so the text names a wrong date, or else the hosts and the authority.
+  /// certificate, so the text names a wrong date or use, or else the hosts and the authority.
   public static String ownCertificate(@Nullable TlsIdentity own) {
     List<X509Certificate> chain = own == null ? List.of() : own.current().chain();
     if (chain.isEmpty()) {
@@ -98,6 +116,9 @@ public final class TlsFailure {
     String authority = authorityProblem(chain);
     if (authority != null) {
       return "the certificate of %s, whose %s".formatted(names, authority);
+    }
+    if (!CertificateUse.CLIENT.isAllowedBy(certificate)) {
+      return "the certificate of %s, which %s".formatted(names, NOT_FOR_CLIENTS);
     }
     return "the certificate of %s%s, which is from '%s'"
         .formatted(

@@ -15,8 +15,10 @@ import java.security.interfaces.RSAKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -30,6 +32,7 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /// The certificate and key of this process, and the authorities that it trusts.
@@ -38,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// If the new content is unusable, for example because only one of two files has been replaced, the
 /// old content stays in use.
 public final class TlsIdentity {
-  /// The only version of TLS that is spoken.
+  /// The version of TLS for outgoing connections. Ports may accept a lower one ([TlsVersion]).
   public static final String PROTOCOL = "TLSv1.3";
 
   /// A connection that resumes a session shows no certificate again. So sessions are short, and a
@@ -259,6 +262,21 @@ public final class TlsIdentity {
   public @Nullable X509Certificate certificate() {
     List<X509Certificate> chain = current().chain;
     return chain.isEmpty() ? null : chain.getFirst();
+  }
+
+  /// The certificates on which others' trust in this process depends: its own, the intermediate
+  /// ones in its file, and the authority that has issued them, if this process trusts it.
+  public List<X509Certificate> chainWithAuthority() {
+    Content now = current();
+    if (now.chain.isEmpty()) {
+      return List.of();
+    }
+    X500Principal issuer = now.chain.getLast().getIssuerX500Principal();
+    Optional<X509Certificate> authority =
+        now.authorities.stream()
+            .filter(it -> it.getSubjectX500Principal().equals(issuer))
+            .max(Comparator.comparing(X509Certificate::getNotAfter));
+    return Stream.concat(now.chain.stream(), authority.stream()).distinct().toList();
   }
 
   public TlsFiles files() {

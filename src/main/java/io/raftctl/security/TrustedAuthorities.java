@@ -54,7 +54,9 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
         requireAuthority(chain); // The JDK also trusts authorities that have expired.
       }
     } catch (CertificateException e) {
-      checkClient(chain); // Throws a clearer error if the date or the authority is wrong.
+      // These throw a clearer error if the date or the authority is wrong.
+      requireValidNow(chain[0]);
+      requireAuthority(chain);
       CertifiedName names = CertifiedName.of(chain[0]);
       throw host == null || names.hosts().contains(host)
           ? e
@@ -83,9 +85,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     return identity.current().authorities().stream().filter(it -> !isValidNow(it)).toList();
   }
 
-  /// Requires a trusted authority that is valid now, but does not check for which use the
-  /// certificate was issued. Public authorities certify servers only, and nodes are also clients of
-  /// each other.
+  /// Requires a trusted authority that is valid now.
   private void requireAuthority(X509Certificate[] chain) throws CertificateException {
     try {
       findPath(
@@ -182,6 +182,11 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   private void checkClient(X509Certificate[] chain) throws CertificateException {
     requireValidNow(chain[0]);
     requireAuthority(chain);
+    if (!CertificateUse.CLIENT.isAllowedBy(chain[0])) {
+      throw new CertificateException(
+          "the certificate of %s %s"
+              .formatted(CertifiedName.of(chain[0]), TlsFailure.NOT_FOR_CLIENTS));
+    }
   }
 
   private static @Nullable String host(@Nullable SSLSession session) {

@@ -38,11 +38,13 @@ final class NodeMetrics {
 
   private final ServedNode served;
   private final MessageCounts traffic;
+  private final NodeCertificates certificates;
   private @Nullable PrometheusRegistry registry;
 
-  NodeMetrics(ServedNode served, MessageCounts traffic) {
+  NodeMetrics(ServedNode served, MessageCounts traffic, NodeCertificates certificates) {
     this.served = served;
     this.traffic = traffic;
+    this.certificates = certificates;
   }
 
   synchronized byte[] text() throws IOException {
@@ -50,6 +52,7 @@ final class NodeMetrics {
       registry = new PrometheusRegistry();
       registerNode(registry);
       registerTraffic(registry);
+      registerCertificates(registry);
       registerProcess(registry);
     }
     ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -174,6 +177,22 @@ final class NodeMetrics {
         .register(to);
     counter(
         to, "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
+  }
+
+  private void registerCertificates(PrometheusRegistry to) {
+    GaugeWithCallback.builder()
+        .name("raftctl_certificate_expiry_time_seconds")
+        .help("When a certificate of the node or its authority expires, in seconds since 1970")
+        .labelNames("file")
+        .callback(
+            callback ->
+                certificates
+                    .firstToEnd()
+                    .forEach(
+                        (file, first) ->
+                            callback.call(
+                                (double) first.getNotAfter().toInstant().getEpochSecond(), file)))
+        .register(to);
   }
 
   private static void registerProcess(PrometheusRegistry to) {

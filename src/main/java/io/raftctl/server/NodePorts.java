@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import io.raftctl.node.Node;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.AllowedRoutes;
@@ -152,10 +153,12 @@ final class NodePorts {
     if (identity == null) {
       return PortTls.none(log);
     }
+    TlsVersion lowest =
+        port.stream().map(Listener::lowest).max(TlsVersion::compareTo).orElseThrow();
     boolean alsoPlain = port.stream().anyMatch(url -> url.identity() == null);
     return needsCertificate(port)
-        ? PortTls.of(identity, false, log)
-        : PortTls.withoutClientCertificates(identity, alsoPlain, log);
+        ? PortTls.of(identity, lowest, false, log)
+        : PortTls.withoutClientCertificates(identity, lowest, alsoPlain, log);
   }
 
   /// @param refusals takes a line when a connection is refused, at a limited rate
@@ -163,7 +166,8 @@ final class NodePorts {
     NodeTls wanted = settings.tls();
     return wanted == null
         ? PortTls.none(refusals)
-        : PortTls.of(wanted.identity(), wanted.mode() != NodeTls.Mode.REQUIRE, refusals);
+        : PortTls.of(
+            wanted.identity(), wanted.lowest(), wanted.mode() != NodeTls.Mode.REQUIRE, refusals);
   }
 
   /// The name of an option of `raftctl node` or of `raftctl etcd`, whichever has started this node.

@@ -248,7 +248,9 @@ public final class NodeServer implements AutoCloseable {
       PeerService peerService)
       throws StartException {
     HttpRoutes routes = new HttpRoutes(served, admin, page);
-    NodeMetrics metrics = new NodeMetrics(served, traffic);
+    NodeCertificates certificates = new NodeCertificates(settings);
+    certificates.follow(io, log);
+    NodeMetrics metrics = new NodeMetrics(served, traffic, certificates);
     NodeTls tls = settings.tls();
     ClientServices services =
         new ClientServices(

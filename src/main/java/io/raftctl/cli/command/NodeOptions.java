@@ -4,6 +4,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -99,6 +100,12 @@ final class NodeOptions {
           "MODE",
           List.of("accept", "prefer", "require"),
           "accept, prefer or require; see docs/security.md (default: require).");
+  private final OptionSpec tlsMinVersion =
+      Options.option(
+          "--tls-min-version",
+          "VERSION",
+          List.of("TLS1.2", "TLS1.3"),
+          "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
       Options.flag("--insecure", "Do not warn if the node listens to other hosts without TLS.");
   private final OptionSpec readyFile =
@@ -130,6 +137,7 @@ final class NodeOptions {
         .addOption(execProtocol)
         .addOption(execTimeout)
         .addOption(tlsMode)
+        .addOption(tlsMinVersion)
         .addOption(insecure)
         .addOption(readyFile)
         .addOption(exitWithStdin);
@@ -157,9 +165,12 @@ final class NodeOptions {
       throws ClusterException {
     TlsIdentity identity = tls.identity(env, directory, log);
     if (identity == null) {
-      if (!text(tlsMode, env).isEmpty()) {
-        throw ClusterException.usage(
-            "--tls-mode needs certificates", "add --tls-ca, --tls-cert and --tls-key");
+      for (OptionSpec option : List.of(tlsMode, tlsMinVersion)) {
+        if (!text(option, env).isEmpty()) {
+          throw ClusterException.usage(
+              option.longestName() + " needs certificates",
+              "add --tls-ca, --tls-cert and --tls-key");
+        }
       }
       return null;
     }
@@ -167,7 +178,10 @@ final class NodeOptions {
       throw ClusterException.usage(
           "a node with --tls-ca needs a certificate of its own", "add --tls-cert and --tls-key");
     }
-    return new NodeTls(identity, value(tlsMode, env, "require", NodeOptions::parseMode));
+    return new NodeTls(
+        identity,
+        value(tlsMode, env, "require", NodeOptions::parseMode),
+        value(tlsMinVersion, env, "TLS1.2", TlsVersion::parse));
   }
 
   private static NodeTls.Mode parseMode(String text) {

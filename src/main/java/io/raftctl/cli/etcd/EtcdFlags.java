@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The flags of etcd 3.4.23. Some have an effect, some are accepted without one, and some are
-/// refused, because their user would rely on something that raftctl does not do.
+/// The flags of etcd 3.4.23, and the later ones for versions of TLS. Some have an effect, some are
+/// accepted without one, and some are refused, because their user would rely on something that
+/// raftctl does not do.
 final class EtcdFlags {
   /// Flags with an effect that the help leaves out, because it would be too long.
   private static final List<String> FURTHER =
@@ -32,6 +33,7 @@ final class EtcdFlags {
           "peer-key-file",
           "peer-trusted-ca-file",
           "peer-client-cert-auth",
+          "tls-min-version",
           "version");
 
   /// Flags that tune parts of etcd which raftctl does not have, or which it tunes by itself.
@@ -101,6 +103,7 @@ final class EtcdFlags {
     refuse("proxy", "off", "start a member, or let clients connect to the members");
     refuse("wal-dir", "", "put --data-dir on the disk for the log");
     refuse("force-new-cluster", "false", "use 'raftctl recover'");
+    refuse("tls-max-version", "TLS1.3", "leave it out; members use TLS 1.3 with each other");
     refuse("auto-tls", "false", files);
     refuse("peer-auto-tls", "false", files);
     refuse("client-crl-file", "", authority);

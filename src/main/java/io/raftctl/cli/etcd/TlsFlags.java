@@ -3,6 +3,7 @@ package io.raftctl.cli.etcd;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
@@ -27,6 +28,7 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
           "--client-cert-auth needs --trusted-ca-file",
           "name the file of the clients' authorities");
     }
+    TlsVersion lowest = lowest();
     TlsIdentity identity =
         urls.stream().anyMatch(EtcdUrl::isTls)
             ? identity("", needsCertificate ? "trusted-ca-file" : "cert-file")
@@ -35,7 +37,7 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
         .map(
             url ->
                 url.isTls()
-                    ? new Listener(url.address(), identity, needsCertificate)
+                    ? new Listener(url.address(), identity, needsCertificate, lowest)
                     : new Listener(url.address(), null, false))
         .toList();
   }
@@ -46,8 +48,12 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
   /// @throws ClusterException if a file is missing or unusable
   @Nullable NodeTls ofMembers(EtcdUrl listen) throws ClusterException {
     return listen.isTls()
-        ? new NodeTls(identity("peer-", "peer-trusted-ca-file"), NodeTls.Mode.REQUIRE)
+        ? new NodeTls(identity("peer-", "peer-trusted-ca-file"), NodeTls.Mode.REQUIRE, lowest())
         : null;
+  }
+
+  private TlsVersion lowest() throws ClusterException {
+    return flags.parse("tls-min-version", "TLS1.2", TlsVersion::parse);
   }
 
   private TlsIdentity identity(String prefix, String authorities) throws ClusterException {

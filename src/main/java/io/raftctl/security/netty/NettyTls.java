@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -34,17 +35,24 @@ public final class NettyTls {
   /// peer.
   private static volatile @Nullable Client client;
 
+  static {
+    // With TLS 1.2, a client could otherwise show another certificate on an open connection. Java
+    // reads this property at the first handshake of a server.
+    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+  }
+
   private NettyTls() {}
 
   /// The context for a port.
   ///
   /// @param asks whether clients may show a certificate; the services decide who needs one
-  public static SslContext server(TlsIdentity identity, boolean asks) {
+  public static SslContext server(TlsIdentity identity, boolean asks, TlsVersion lowest) {
     try {
       return SslContextBuilder.forServer(identity.keys())
           .sslProvider(SslProvider.JDK)
           .trustManager(identity.trust())
-          .protocols(TlsIdentity.PROTOCOL)
+          .protocols(lowest.protocols())
+          .ciphers(TlsVersion.SUITES)
           .applicationProtocolConfig(PROTOCOLS)
           .clientAuth(asks ? ClientAuth.OPTIONAL : ClientAuth.NONE)
           .sessionTimeout(TlsIdentity.SESSION_SECONDS)

@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.transport.Address;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +9,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param identity the certificate to present; null for plain text
 /// @param needsCertificate whether each client needs a certificate or a token
-public record Listener(Address address, @Nullable TlsIdentity identity, boolean needsCertificate) {
+/// @param lowest the lowest version of TLS that the port accepts
+public record Listener(
+    Address address, @Nullable TlsIdentity identity, boolean needsCertificate, TlsVersion lowest) {
   public Listener {
     if (needsCertificate && identity == null) {
       throw new IllegalArgumentException("clients show certificates only over TLS");
     }
+  }
+
+  /// A port that accepts all supported versions of TLS, if it has a certificate.
+  public Listener(Address address, @Nullable TlsIdentity identity, boolean needsCertificate) {
+    this(address, identity, needsCertificate, TlsVersion.TLS_1_2);
   }
 }

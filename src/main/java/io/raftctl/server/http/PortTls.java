@@ -6,6 +6,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
@@ -35,8 +36,9 @@ public final class PortTls {
   ///
   /// @param alsoPlain whether plain text is accepted too, because the cluster is moving to TLS
   /// @param log takes a line when a connection is refused, at a limited rate
-  public static PortTls of(TlsIdentity identity, boolean alsoPlain, Consumer<String> log) {
-    return new PortTls(new TlsConnections(identity, true, log), alsoPlain, log);
+  public static PortTls of(
+      TlsIdentity identity, TlsVersion lowest, boolean alsoPlain, Consumer<String> log) {
+    return new PortTls(new TlsConnections(identity, true, lowest, log), alsoPlain, log);
   }
 
   /// For a port that uses TLS, and does not ask clients for certificates.
@@ -44,8 +46,8 @@ public final class PortTls {
   /// @param alsoPlain whether plain text is accepted too
   /// @param log takes a line when a connection is refused, at a limited rate
   public static PortTls withoutClientCertificates(
-      TlsIdentity identity, boolean alsoPlain, Consumer<String> log) {
-    return new PortTls(new TlsConnections(identity, false, log), alsoPlain, log);
+      TlsIdentity identity, TlsVersion lowest, boolean alsoPlain, Consumer<String> log) {
+    return new PortTls(new TlsConnections(identity, false, lowest, log), alsoPlain, log);
   }
 
   /// For a port that uses plain text only.
@@ -102,6 +104,8 @@ public final class PortTls {
       LastAnswer.closeAfter(connection);
     } else if (TlsFailure.isDistrust(failure)) {
       refusals.log("a client at " + host(connection) + " " + TlsFailure.describe(failure, own));
+    } else if (TlsFailure.disagreement(failure) instanceof String reason) {
+      refused(connection, reason);
     }
   }
 

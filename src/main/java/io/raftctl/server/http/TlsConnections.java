@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.security.netty.NettyTls;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import javax.net.ssl.SSLSession;
 final class TlsConnections {
   private final TlsIdentity identity;
   private final boolean asks;
+  private final TlsVersion lowest;
   private final RateLimitedLog log;
 
   /// Each connection is here from the end of its handshake until it is closed.
@@ -34,16 +36,17 @@ final class TlsConnections {
 
   /// @param asks whether clients may show a certificate
   /// @param log takes a line when a connection is closed, at a limited rate
-  TlsConnections(TlsIdentity identity, boolean asks, Consumer<String> log) {
+  TlsConnections(TlsIdentity identity, boolean asks, TlsVersion lowest, Consumer<String> log) {
     this.identity = identity;
     this.asks = asks;
+    this.lowest = lowest;
     this.log = new RateLimitedLog(log, PortTls.LOGGED_REFUSALS_MAX);
     this.context = newContext();
     identity.onNewAuthorities(() -> open.forEach(this::closeIfDistrusted));
   }
 
   private Context newContext() {
-    return new Context(identity.version(), NettyTls.server(identity, asks));
+    return new Context(identity.version(), NettyTls.server(identity, asks, lowest));
   }
 
   TlsIdentity identity() {

@@ -8,6 +8,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
@@ -100,7 +101,7 @@ class TlsConnectionsTest {
                 ROUTES,
                 8,
                 io,
-                PortTls.of(node, false, log::add))) {
+                PortTls.of(node, TlsVersion.TLS_1_2, false, log::add))) {
       port.start();
       try (Socket revoked = connect(eve, port.port());
           Socket kept = connect(ann, port.port())) {

@@ -14,6 +14,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
@@ -141,7 +142,8 @@ class RenewedCertificateTest {
   }
 
   private Server startPeer() throws IOException {
-    PortTls tls = PortTls.of(identity("first/2", "trusted.crt"), false, log::add);
+    PortTls tls =
+        PortTls.of(identity("first/2", "trusted.crt"), TlsVersion.TLS_1_2, false, log::add);
     return NettyServerBuilder.forPort(0)
         .protocolNegotiator(new PortSniffer(new NoRoutes(), tls))
         .addService(new Peer())

@@ -1,0 +1,100 @@
+package io.raftctl.server;
+
+import io.raftctl.security.CertificateUse;
+import io.raftctl.security.TlsIdentity;
+import io.raftctl.transport.grpc.IoThread;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Reports certificates of a node that others refuse, or will refuse soon. The files may change at
+/// any time, so each check uses their current content.
+final class NodeCertificates {
+  private static final Duration NOTICE = Duration.ofDays(30);
+  private static final Duration CHECKS = Duration.ofMinutes(1);
+  private static final Duration REPETITIONS = Duration.ofDays(1);
+
+  private final @Nullable TlsIdentity ofPeers;
+  private final List<TlsIdentity> all;
+
+  // Only one thread calls `check`, which owns these fields.
+  private List<String> logged = List.of();
+  private Instant loggedAt = Instant.EPOCH;
+
+  NodeCertificates(NodeSettings settings) {
+    NodeTls tls = settings.tls();
+    this.ofPeers = tls == null ? null : tls.identity();
+    Stream<TlsIdentity> others =
+        Stream.concat(settings.etcd().clients().stream(), settings.etcd().monitoring().stream())
+            .flatMap(port -> Stream.ofNullable(port.identity()));
+    this.all = Stream.concat(Stream.ofNullable(ofPeers), others).toList();
+  }
+
+  /// For each file with a certificate of this node, the certificate that ends first: the node's
+  /// own, or that of one of its authorities. Any thread may call it.
+  SortedMap<String, X509Certificate> firstToEnd() {
+    SortedMap<String, X509Certificate> first = new TreeMap<>();
+    for (TlsIdentity identity : all) {
+      identity.chainWithAuthority().stream()
+          .min(Comparator.comparing(X509Certificate::getNotAfter))
+          .ifPresent(it -> first.putIfAbsent(String.valueOf(identity.files().certificate()), it));
+    }
+    return first;
+  }
+
+  /// Checks the certificates now, and again until the thread is closed.
+  void follow(IoThread io, Consumer<String> log) {
+    if (!all.isEmpty()) {
+      check(Instant.now(), log);
+      io.schedule(CHECKS, () -> follow(io, log));
+    }
+  }
+
+  /// Logs the problems when they change, and once a day.
+  void check(Instant now, Consumer<String> log) {
+    List<String> problems = problems(now);
+    if (!problems.equals(logged) || !now.isBefore(loggedAt.plus(REPETITIONS))) {
+      problems.forEach(log);
+      logged = problems;
+      loggedAt = now;
+    }
+  }
+
+  private List<String> problems(Instant now) {
+    List<String> problems = new ArrayList<>();
+    firstToEnd()
+        .forEach(
+            (file, certificate) -> {
+              if (!certificate.getNotAfter().toInstant().isAfter(now.plus(NOTICE))) {
+                problems.add(expiry(file, certificate, now));
+              }
+            });
+    if (ofPeers != null
+        && ofPeers.certificate() instanceof X509Certificate own
+        && !Stream.of(CertificateUse.values()).allMatch(use -> use.isAllowedBy(own))) {
+      problems.add(
+          ("other nodes refuse the certificate in %s; its extended key usage needs both"
+                  + " serverAuth and clientAuth")
+              .formatted(ofPeers.files().certificate()));
+    }
+    return problems;
+  }
+
+  private static String expiry(String file, X509Certificate certificate, Instant now) {
+    Instant end = certificate.getNotAfter().toInstant();
+    String authority =
+        certificate.getBasicConstraints() < 0
+            ? ""
+            : "the authority '%s' of ".formatted(certificate.getSubjectX500Principal().getName());
+    return "%sthe certificate in %s %s on %s; replace it, or new connections fail"
+        .formatted(authority, file, now.isAfter(end) ? "expired" : "expires", end);
+  }
+}
