@@ -315,7 +315,7 @@ function _picocli_raftctl_localcluster() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--ephemeral' '--tls' '--detach' '--open'"
+  local flag_opts="'-h' '--help' '--ephemeral' '--tls' '--keep-revision' '--drop-tokens' '--detach' '--open'"
   local arg_opts="'-o' '--output' '-n' '--nodes' '--name' '--data' '--base-port' '--slow' '--restore' '--exec' '--exec-protocol' '--script'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
@@ -433,10 +433,11 @@ function _picocli_raftctl_node() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--faults' '--packets' '--insecure'"
-  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--ready-file'"
+  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
   local MODE_option_args=("accept" "prefer" "require") # --tls-mode values
+  local VERSION_option_args=("TLS1.2" "TLS1.3") # --tls-min-version values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -514,6 +515,11 @@ function _picocli_raftctl_node() {
     '--tls-mode')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${MODE_option_args[@]}" ) )
+      return $?
+      ;;
+    '--tls-min-version')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${VERSION_option_args[@]}" ) )
       return $?
       ;;
     '--ready-file')
@@ -2299,7 +2305,7 @@ function _picocli_raftctl_snapshot() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help'"
+  local flag_opts="'-h' '--help' '--keep-revision' '--drop-tokens'"
   local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
@@ -2381,7 +2387,7 @@ function _picocli_raftctl_recover() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--dry-run'"
+  local flag_opts="'-h' '--help' '--dry-run' '--keep-revision' '--drop-tokens'"
   local arg_opts="'-o' '--output' '--from' '--as' '--data-dir' '--cluster' '--give-up'"
   local FORMAT_option_args=("text" "json") # --output values
 

@@ -3,6 +3,7 @@ package io.raftctl.raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.raft.progress.Progress;
 import java.util.List;
 import java.util.SortedMap;
@@ -258,9 +259,16 @@ final class Election {
 
   private void count(Role.Candidate candidate, NodeId voter) {
     candidate.granted.add(voter);
-    if (state.members().decided(candidate.granted::contains) && state.room.takes(opening())) {
+    if (state.members().decided(candidate.granted::contains) && hasRoomToLead()) {
       lead();
     }
+  }
+
+  private boolean hasRoomToLead() {
+    RaftConfig.Restored restored = state.config.restored();
+    boolean restores = restored != null && state.log.lastIndex() < restored.entryIndex();
+    long needed = restores ? DiskSpace.bytesOf(RestoreEntry.BYTES) : 0;
+    return state.room.without(opening()).bytes() >= needed;
   }
 
   /// Becomes the leader, and opens the term with an entry of its own. Only a commit in its own term
@@ -273,7 +281,18 @@ final class Election {
     }
     state.role = leader;
     answerTransfer(state.id());
+    appendRestoreEntryIfDue(leader); // An earlier leader may have passed on only its first entry.
     state.append(leader, opening());
+    appendRestoreEntryIfDue(leader);
+  }
+
+  /// The [RestoreEntry] has a fixed index. So each log has it at most once, and before any command
+  /// of the new cluster.
+  private void appendRestoreEntryIfDue(Role.Leader leader) {
+    RaftConfig.Restored restored = state.config.restored();
+    if (restored != null && state.log.lastIndex() + 1 == restored.entryIndex()) {
+      state.append(leader, state.next(Entry.Kind.NO_OP, restored.entry().encode()));
+    }
   }
 
   /// Creates the entry that opens a term. It is empty, unless it records something about the

@@ -12,7 +12,8 @@ public record Entry(EntryId id, Kind kind, byte[] data) {
   public enum Kind {
     /// Opens a leader's term, so that the leader can commit the entries of earlier terms (§8). A
     /// configuration may take its place. In a recovered cluster, such an entry also stands for each
-    /// configuration of the old one ([io.raftctl.raft.members.OmittedConfiguration]).
+    /// configuration of the old one ([io.raftctl.raft.members.OmittedConfiguration]). A
+    /// [io.raftctl.raft.members.RestoreEntry] has this kind, too.
     NO_OP(0),
     /// A client's command, for the state machine.
     COMMAND(1),

@@ -1,6 +1,8 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.members.RestoreEntry;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The settings of one node's core. Times are in ticks.
 ///
@@ -16,6 +18,7 @@ import java.util.List;
 /// @param limits limits on entries in progress
 /// @param formats the newest version of the shared formats that this node understands
 ///   ([io.raftctl.raft.members.FormatVersion])
+/// @param restored null unless the data directory was made from the data of another cluster
 public record RaftConfig(
     NodeId id,
     long incarnation,
@@ -24,7 +27,19 @@ public record RaftConfig(
     int heartbeatTicks,
     Features features,
     Limits limits,
-    int formats) {
+    int formats,
+    @Nullable Restored restored) {
+  /// The beginning of a cluster that continues with the data of another one.
+  ///
+  /// @param lastIndex the last entry of the other cluster
+  /// @param entry the entry that this node writes if it leads before its log has one
+  public record Restored(long lastIndex, RestoreEntry entry) {
+    /// The index of that entry. The entry before it opens the first term, and records the members.
+    long entryIndex() {
+      return lastIndex + 2;
+    }
+  }
+
   /// Extensions of elections. All nodes of a cluster should use the same ones.
   ///
   /// @param preVote whether a node asks if it could win an election before it begins a term. So a
@@ -61,5 +76,33 @@ public record RaftConfig(
       throw new IllegalArgumentException(
           "the election timeout must be longer than the heartbeat interval");
     }
+  }
+
+  /// The settings of a node whose directory was not restored.
+  public RaftConfig(
+      NodeId id,
+      long incarnation,
+      List<NodeId> voters,
+      int electionTicksMin,
+      int heartbeatTicks,
+      Features features,
+      Limits limits,
+      int formats) {
+    this(
+        id, incarnation, voters, electionTicksMin, heartbeatTicks, features, limits, formats, null);
+  }
+
+  /// These settings for a node of a restored cluster.
+  public RaftConfig with(Restored start) {
+    return new RaftConfig(
+        id,
+        incarnation,
+        voters,
+        electionTicksMin,
+        heartbeatTicks,
+        features,
+        limits,
+        formats,
+        start);
   }
 }

@@ -5,7 +5,9 @@ import io.raftctl.node.NodeListener;
 import io.raftctl.node.RunningNode;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.server.fault.FaultyDisk;
 import io.raftctl.server.fault.MachineFaults;
 import io.raftctl.statemachine.StateMachine;
@@ -14,11 +16,13 @@ import io.raftctl.storage.Disk;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.transport.Transport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts the production node on its data directory.
 final class StoredNode {
+  /// The year 2020. A clock that was never set still gives a high revision.
+  private static final long CLOCK_SECONDS_MIN = 1_600_000_000;
+
+  /// The year 2223. Revisions stay below 2^53, up to which jq and JavaScript read numbers exactly.
+  private static final long CLOCK_SECONDS_MAX = 8_000_000_000L;
+
   private StoredNode() {}
 
   /// See [NodeServer.NodeStarter].
@@ -57,7 +67,7 @@ final class StoredNode {
       SnapshotStore snapshots = SnapshotStore.open(disk, settings.cluster());
       Node node =
           RunningNode.start(
-              settings.raft(DataDirectory.identity(disk).incarnation()),
+              raft(settings, DataDirectory.identity(disk)),
               new NodeStorage(store, snapshots, settings.snapshotBytes()),
               transport,
               machine,
@@ -73,6 +83,25 @@ final class StoredNode {
     } catch (StorageException e) {
       throw new StartException(StartException.Kind.LOCAL_IO, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static RaftConfig raft(NodeSettings settings, DataDirectory.Identity identity) {
+    RaftConfig config = settings.raft(identity.incarnation());
+    RestoreOptions changes = identity.origin().options();
+    if (changes.equals(RestoreOptions.NONE)) {
+      return config;
+    }
+    long revision = changes.raisesRevision() ? revisionAt(Instant.now()) : 0;
+    RestoreEntry entry = new RestoreEntry(revision, changes.dropsTokens());
+    return config.with(new RaftConfig.Restored(identity.origin().lastIndex(), entry));
+  }
+
+  /// The revision of a cluster that is restored at this time: the microseconds since 1970. No
+  /// cluster makes a million revisions a second. So this is above all revisions of earlier
+  /// clusters, even of those that were restored from the same backup.
+  static long revisionAt(Instant now) {
+    long seconds = Math.clamp(now.getEpochSecond(), CLOCK_SECONDS_MIN, CLOCK_SECONDS_MAX);
+    return seconds * 1_000_000 + now.getNano() / 1000;
   }
 
   /// Opening a directory writes to its file `LOCK`. The directory of another node must stay

@@ -61,6 +61,13 @@ public final class ControlBlock {
   public static @Nullable ByteBuffer read(
       Disk disk, String name, Disk.File file, long position, long magic, int version)
       throws IOException {
+    return read(disk, name, file, position, magic, version, version);
+  }
+
+  /// Reads a block of a kind of file of which several versions are in use.
+  static @Nullable ByteBuffer read(
+      Disk disk, String name, Disk.File file, long position, long magic, int oldest, int version)
+      throws IOException {
     ByteBuffer block = ByteBuffer.allocate(BYTES);
     if (!BlockWriter.isReadable(file, block, position)) {
       file.size(); // Fails if the whole file is unreadable.
@@ -71,7 +78,7 @@ public final class ControlBlock {
         || block.getLong(MAGIC_AT) != magic) {
       return null;
     }
-    if (block.getInt(VERSION_AT) != version) {
+    if (block.getInt(VERSION_AT) < oldest || block.getInt(VERSION_AT) > version) {
       throw StorageException.unknownVersion(disk, name, block.getInt(VERSION_AT), version);
     }
     return block.clear().position(FIELDS_AT);

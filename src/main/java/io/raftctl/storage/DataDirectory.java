@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A node's data directory. The file `identity` names the node, and exists only in a complete
@@ -15,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// identity       a ControlBlock: int length and text of the cluster's id, the same of the node's
-///                id, long incarnation
+///                id, long incarnation; in version 3 also long last index of the restored data,
+///                byte raisesRevision, byte dropsTokens
 /// hard-state     see HardStateFile
 /// log-00000001   see log.RecordFormat; more follow
 /// log-start      see log.LogStart
@@ -35,6 +38,9 @@ public final class DataDirectory {
   /// The file that names the owner of the directory.
   public static final String IDENTITY = "identity";
 
+  /// The folder in the `--data-dir` of `raftctl etcd` that is the data directory, as in etcd.
+  public static final String MEMBER = "member";
+
   static final String TEMPORARY = "identity.tmp";
 
   /// The name of the temporary identity in a directory that [#create] has not finished.
@@ -43,6 +49,10 @@ public final class DataDirectory {
   private static final long MAGIC = 0x7261667463746c49L; // "raftctlI"
 
   private static final int VERSION = 2;
+
+  /// The version of an identity with [RestoreOptions]. Releases that would ignore them refuse it.
+  private static final int RESTORED_VERSION = 3;
+
   private static final int CLUSTER_BYTES_MAX = 256;
 
   /// The files that an interrupted first start may leave next to the temporary identity, in the
@@ -54,7 +64,15 @@ public final class DataDirectory {
   ///
   /// @param incarnation a random number, drawn when the directory was created
   /// @param owner the checksum of the identity, which all files of the log contain
-  public record Identity(String cluster, NodeId node, long incarnation, int owner) {}
+  public record Identity(String cluster, NodeId node, long incarnation, Origin origin, int owner) {}
+
+  /// The data of another cluster with which a directory began.
+  ///
+  /// @param lastIndex their last entry
+  public record Origin(long lastIndex, RestoreOptions options) {
+    /// The directory began empty, or with data that need no changes.
+    public static final Origin NONE = new Origin(0, RestoreOptions.NONE);
+  }
 
   private DataDirectory() {}
 
@@ -68,14 +86,14 @@ public final class DataDirectory {
   public static SegmentedLog open(
       Disk disk, String cluster, NodeId node, long incarnation, LogOptions options) {
     try {
-      ByteBuffer fresh = encode(cluster, node, incarnation);
+      ByteBuffer fresh = encode(cluster, node, incarnation, Origin.NONE);
       List<String> names = disk.list();
       int owner = fresh.getInt(0);
       if (names.contains(IDENTITY)) {
         owner = requireOwner(disk, cluster, node).owner();
         requireComplete(disk, names, owner);
       } else {
-        requireFinished(disk, names);
+        requireFinished(disk);
         requireUnused(disk, names);
         initialise(disk, TEMPORARY, fresh, options, _ -> {});
       }
@@ -92,14 +110,39 @@ public final class DataDirectory {
   /// @param seed writes the initial data into the empty log and next to it, and syncs them
   /// @throws StorageException if the directory is in use
   public static void create(
-      Disk disk, String cluster, NodeId node, long incarnation, LogOptions options, Seed seed)
+      Disk disk,
+      String cluster,
+      NodeId node,
+      long incarnation,
+      Origin origin,
+      LogOptions options,
+      Seed seed)
       throws IOException {
-    ByteBuffer identity = encode(cluster, node, incarnation);
+    ByteBuffer identity = encode(cluster, node, incarnation, origin);
+    takeOver(disk);
+    initialise(disk, UNFINISHED, identity, options, seed);
+  }
+
+  /// Makes [#open] refuse a directory until [#create] has finished.
+  ///
+  /// @throws StorageException if the directory is in use
+  public static void reserve(Disk disk, String cluster, NodeId node) throws IOException {
+    takeOver(disk);
+    begin(disk, UNFINISHED, encode(cluster, node, 0, Origin.NONE));
+  }
+
+  private static void takeOver(Disk disk) throws IOException {
     requireNone(disk);
     if (disk.list().contains(TEMPORARY)) {
       disk.rename(TEMPORARY, UNFINISHED);
     }
-    initialise(disk, UNFINISHED, identity, options, seed);
+  }
+
+  /// Whether a directory belongs to a node, even if it is unfinished or has lost its identity.
+  ///
+  /// @param exists whether the directory has a file of this name
+  public static boolean isBegun(Predicate<String> exists) {
+    return Stream.of(IDENTITY, UNFINISHED, HardStateFile.NAME).anyMatch(exists);
   }
 
   /// Checks that the directory is empty, except for files of an interrupted first start or restore.
@@ -130,12 +173,13 @@ public final class DataDirectory {
   ///
   /// @throws StorageException if there is no identity or it is not intact
   public static Identity identity(Disk disk) throws IOException {
-    if (!disk.list().contains(IDENTITY)) {
+    List<String> names = disk.list();
+    if (!names.contains(IDENTITY)) {
       throw new StorageException(
-          disk
-              + " is not a node's data directory, because the file '"
-              + IDENTITY
-              + "' is missing; give the directory of one node, such as raftctl-data/1");
+          ("%s is not a node's data directory, because the file '%s' is missing; give the"
+                  + " directory of one node, such as %s")
+              .formatted(
+                  disk, IDENTITY, names.contains(MEMBER) ? disk + "/" + MEMBER : "raftctl-data/1"));
     }
     ByteBuffer block = block(disk);
     if (block == null) {
@@ -143,7 +187,11 @@ public final class DataDirectory {
     }
     String cluster = text(block);
     NodeId node = new NodeId(text(block));
-    return new Identity(cluster, node, block.getLong(), block.getInt(0));
+    long incarnation = block.getLong();
+    // Version 2 has zeros here.
+    Origin origin =
+        new Origin(block.getLong(), new RestoreOptions(block.get() != 0, block.get() != 0));
+    return new Identity(cluster, node, incarnation, origin, block.getInt(0));
   }
 
   /// Checks that the directory does not belong to another node, before it is locked. A directory
@@ -164,16 +212,13 @@ public final class DataDirectory {
 
   private static @Nullable ByteBuffer block(Disk disk, String name) throws IOException {
     try (Disk.File file = disk.open(name)) {
-      return ControlBlock.read(disk, name, file, 0, MAGIC, VERSION);
+      return ControlBlock.read(disk, name, file, 0, MAGIC, VERSION, RESTORED_VERSION);
     }
   }
 
-  /// @param temporary the name of the identity until all other files exist. The file of an earlier
-  ///   attempt is overwritten and not removed, so that the directory never looks empty
-  private static void initialise(
-      Disk disk, String temporary, ByteBuffer identity, LogOptions options, Seed seed)
-      throws IOException {
-    int owner = identity.getInt(0);
+  /// Removes the files of an earlier attempt, and writes the identity under a temporary name. The
+  /// earlier identity is overwritten and not removed, so that the directory never looks empty.
+  private static void begin(Disk disk, String temporary, ByteBuffer identity) throws IOException {
     List<String> names = disk.list();
     for (String part : names.stream().filter(DataDirectory::isSeed).toList()) {
       disk.remove(part);
@@ -193,6 +238,14 @@ public final class DataDirectory {
       file.sync();
     }
     disk.syncDirectory();
+  }
+
+  /// @param temporary the name of the identity until all other files exist
+  private static void initialise(
+      Disk disk, String temporary, ByteBuffer identity, LogOptions options, Seed seed)
+      throws IOException {
+    int owner = identity.getInt(0);
+    begin(disk, temporary, identity);
     SegmentedLog.create(disk, owner, options);
     seed.write(() -> SegmentedLog.open(disk, owner, options));
     // A crash may come before the sync. Each start syncs the directory before the node promises
@@ -201,8 +254,9 @@ public final class DataDirectory {
     disk.syncDirectory();
   }
 
-  private static void requireFinished(Disk disk, List<String> names) {
-    if (names.contains(UNFINISHED)) {
+  /// @throws StorageException if [#create] has begun to fill the directory, and has not finished
+  public static void requireFinished(Disk disk) throws IOException {
+    if (disk.list().contains(UNFINISHED)) {
       throw new StorageException(
           disk
               + " lacks data, because 'raftctl recover' or 'raftctl snapshot restore' has not"
@@ -217,7 +271,7 @@ public final class DataDirectory {
             && names.stream()
                 .allMatch(name -> name.equals(temporary) || PARTS.contains(name) || isSeed(name));
     if (!names.isEmpty() && !cutShort) {
-      throw usedByAnotherProgram(disk.toString(), names.getFirst());
+      throw usedByAnotherProgram(disk.toString(), names);
     }
     if (names.size() > 1) {
       requireAttempt(disk, temporary, names);
@@ -251,11 +305,17 @@ public final class DataDirectory {
   }
 
   /// The error for a directory that another program uses.
-  static StorageException usedByAnotherProgram(String directory, String file) {
+  static StorageException usedByAnotherProgram(String directory, List<String> names) {
+    if (names.contains(MEMBER)) {
+      return new StorageException(
+          ("%s holds the folder '%s', as the --data-dir of 'raftctl etcd' does; start it with that"
+                  + " command, or choose another --data-dir")
+              .formatted(directory, MEMBER));
+    }
     return new StorageException(
         directory
             + " is neither empty nor a raftctl data directory (it holds "
-            + file
+            + names.getFirst()
             + "); choose another --data-dir");
   }
 
@@ -290,19 +350,24 @@ public final class DataDirectory {
         || (!names.contains(IDENTITY) && (names.contains(TEMPORARY) || names.contains(UNFINISHED)));
   }
 
-  private static ByteBuffer encode(String cluster, NodeId node, long incarnation) {
+  private static ByteBuffer encode(String cluster, NodeId node, long incarnation, Origin origin) {
     byte[] clusterBytes = cluster.getBytes(StandardCharsets.UTF_8);
     if (clusterBytes.length > CLUSTER_BYTES_MAX) {
       throw new IllegalArgumentException("the id of the cluster is longer than 256 bytes");
     }
     byte[] nodeBytes = node.value().getBytes(StandardCharsets.UTF_8);
+    RestoreOptions options = origin.options();
+    boolean hasChanges = !options.equals(RestoreOptions.NONE);
     return ControlBlock.seal(
-        ControlBlock.begin(MAGIC, VERSION)
+        ControlBlock.begin(MAGIC, hasChanges ? RESTORED_VERSION : VERSION)
             .putInt(clusterBytes.length)
             .put(clusterBytes)
             .putInt(nodeBytes.length)
             .put(nodeBytes)
-            .putLong(incarnation));
+            .putLong(incarnation)
+            .putLong(hasChanges ? origin.lastIndex() : 0)
+            .put((byte) (options.raisesRevision() ? 1 : 0))
+            .put((byte) (options.dropsTokens() ? 1 : 0)));
   }
 
   private static String text(ByteBuffer block) {

@@ -11,10 +11,13 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// A real directory. [#open(Path)] locks the file `LOCK` in it, which keeps other processes out
 /// until [#close()]. [#list()] does not show this file.
 ///
+/// Only the owner can read the files, and a directory that this class creates.
+///
 /// Safe for several threads. A thread that is interrupted while it reads or writes closes the file,
 /// as Java's channels do. So threads that use a disk must not be interrupted.
 public final class FileDisk implements Disk, AutoCloseable {
@@ -31,6 +36,11 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   /// The most bytes that a directory may need for another name.
   private static final int NAME_BYTES = 4096;
+
+  private static final Set<PosixFilePermission> OWNER =
+      PosixFilePermissions.fromString("rwx------");
+  private static final FileAttribute<?> PRIVATE_FILE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
   /// Directories that this process has locked. The operating system's lock belongs to the process,
   /// and closing any file of a second attempt would release it.
@@ -53,7 +63,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   /// @throws StorageException if it is in use, or holds files of another program
   public static FileDisk open(Path directory) {
     try {
-      createSynced(directory.toAbsolutePath());
+      createSynced(directory.toAbsolutePath(), PosixFilePermissions.asFileAttribute(OWNER));
       Path real = directory.toRealPath();
       // Checked before the lock is created, so that a directory of another program is not changed.
       if (!Files.exists(real.resolve(LOCK))) {
@@ -233,14 +243,17 @@ public final class FileDisk implements Disk, AutoCloseable {
     return directory.toString();
   }
 
-  private File open(String name, OpenOption how) throws IOException {
+  private File open(String name, StandardOpenOption how) throws IOException {
     Path path = path(name);
     try {
       return new OpenFile(
           path,
           how == StandardOpenOption.READ
               ? FileChannel.open(path, how)
-              : FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, how));
+              : FileChannel.open(
+                  path,
+                  EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, how),
+                  PRIVATE_FILE));
     } catch (IOException e) {
       throw how == StandardOpenOption.CREATE_NEW ? named(path, e, NAME_BYTES) : named(path, e);
     }
@@ -266,7 +279,8 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
   }
 
-  private static void createSynced(Path directory) throws IOException {
+  private static void createSynced(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }
@@ -275,7 +289,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       createSynced(parent);
     }
     try {
-      Files.createDirectory(directory);
+      Files.createDirectory(directory, attributes);
     } catch (FileAlreadyExistsException e) {
       // Since the check, another node may have created it as a parent of its own directory.
       if (!Files.isDirectory(directory)) {
@@ -307,7 +321,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       }
     }
     if (!names.isEmpty() && !DataDirectory.mayBeOurs(names, identity.flip())) {
-      throw DataDirectory.usedByAnotherProgram(directory.toString(), names.getFirst());
+      throw DataDirectory.usedByAnotherProgram(directory.toString(), names);
     }
   }
 
@@ -326,6 +340,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       // The file may belong to another program: LevelDB, for example, has one of this name. Nothing
       // has been written to it yet.
       requireOursOrEmpty(directory);
+      hideFiles(directory);
       byte[] pid = (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
       // Written before the truncation, so that an existing file keeps its block. So this works even
       // on a full disk.
@@ -335,6 +350,22 @@ public final class FileDisk implements Disk, AutoCloseable {
     } catch (IOException | StorageException e) {
       channel.close();
       throw e;
+    }
+  }
+
+  /// Takes the permissions of other users from the files. Earlier releases and copies may have left
+  /// some, and segments are reused for new entries.
+  private static void hideFiles(Path directory) throws IOException {
+    for (String name : Stream.concat(list(directory).stream(), Stream.of(LOCK)).toList()) {
+      Path file = directory.resolve(name);
+      try {
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+        if (permissions.retainAll(OWNER)) {
+          Files.setPosixFilePermissions(file, permissions);
+        }
+      } catch (FileSystemException e) {
+        // The file has another owner, or its file system has no permissions. The node can use it.
+      }
     }
   }
 

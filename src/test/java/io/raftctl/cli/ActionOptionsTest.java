@@ -49,7 +49,7 @@ class ActionOptionsTest {
           "lease revoke 1 |",
           "lease ls |",
           "snapshot save a |",
-          "snapshot restore a | --data-dir --id --cluster",
+          "snapshot restore a | --data-dir --id --cluster --keep-revision --drop-tokens",
           "snapshot verify a |",
           "snapshot ls |",
           "scenario run split-vote | --processes --trace --page",

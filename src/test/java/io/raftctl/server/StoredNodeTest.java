@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -199,5 +200,12 @@ class StoredNodeTest {
                 it.role().equals(role)
                     && it.members().contains(TWO) == inTheLog
                     && it.committedMembers().contains(TWO) == committed);
+  }
+
+  @Test
+  void restoredRevisionIsHighAndExactInJsonWithEveryClock() {
+    for (Instant now : List.of(Instant.MIN, Instant.EPOCH, Instant.MAX)) {
+      assertThat(StoredNode.revisionAt(now)).isBetween(1L << 50, (1L << 53) - (1L << 49));
+    }
   }
 }

@@ -43,7 +43,7 @@ final class FlagSettings {
   private FlagSettings() {}
 
   /// @param directory the current directory
-  /// @param log receives lines about certificates
+  /// @param log receives lines about certificates, and about unused data
   /// @throws ClusterException if a value is wrong, a file is unusable, or the node cannot join its
   ///   cluster
   static NodeSettings of(FlagValues flags, Path directory, Consumer<String> log)
@@ -67,6 +67,10 @@ final class FlagSettings {
     }
     Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
     InitialMembers member = InitialMembers.of(flags, listen.isTls(), data);
+    Path folder = InitialMembers.data(data);
+    if (!folder.equals(data) && InitialMembers.isBegun(data)) {
+      log.accept("uses the data in %s, and not the other data in %s".formatted(folder, data));
+    }
     return new NodeSettings(
             member.cluster(),
             member.id(),
@@ -74,7 +78,7 @@ final class FlagSettings {
             ANY_PORT,
             member.peers(),
             member.join(),
-            data.resolve(InitialMembers.MEMBER),
+            folder,
             Duration.ofMillis(election),
             Duration.ofMillis(heartbeat),
             false,

@@ -12,6 +12,7 @@ import io.raftctl.client.wire.Endpoint;
 import io.raftctl.raft.NodeId;
 import io.raftctl.request.FileReplacement;
 import io.raftctl.request.Members;
+import io.raftctl.request.PrivateFiles;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.transport.Address;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The id of a node, its cluster, and the members that it knows at its start.
 ///
@@ -32,13 +35,13 @@ import java.util.stream.Collectors;
 /// alone may not have the members: a node that started again with a shorter list could otherwise
 /// elect itself.
 ///
+/// The node's data are in the folder `member`, as in etcd. A directory that another command has
+/// made is used as it is, and its identity names the node and the cluster.
+///
 /// @param peers the members of a new cluster, or this node alone if it joins an existing cluster
 /// @param join members of the cluster to join; empty for a new cluster
 record InitialMembers(
     String cluster, NodeId id, SortedMap<NodeId, Address> peers, List<Address> join) {
-  /// The folder of a node's data in `--data-dir`, as in etcd. Scripts test whether it exists.
-  static final String MEMBER = "member";
-
   private static final String ADVERTISED = "initial-advertise-peer-urls";
   private static final String FILE = "initial-cluster";
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
@@ -61,11 +64,11 @@ record InitialMembers(
   private static InitialMembers find(FlagValues flags, boolean isTls, Path directory)
       throws ClusterException, IOException {
     Path file = directory.resolve(FILE);
-    if (Files.exists(directory.resolve(MEMBER).resolve(DataDirectory.IDENTITY))
-        && Files.exists(file)) {
-      return read(flags, directory, file);
+    DataDirectory.Identity owner = owner(data(directory));
+    if (owner != null && Files.exists(file)) {
+      return read(flags, owner, file);
     }
-    if (Files.exists(directory.resolve(MEMBER).resolve("wal"))) {
+    if (Files.exists(directory.resolve(DataDirectory.MEMBER).resolve("wal"))) {
       throw ClusterException.local(
           directory + " has the data of an etcd, which raftctl cannot read",
           "choose another --data-dir, and copy the keys with 'etcdctl make-mirror'");
@@ -87,12 +90,65 @@ record InitialMembers(
           "the URLs of --initial-cluster and --listen-peer-urls mix http and https",
           "use one of them");
     }
-    InitialMembers found =
-        flags.parse("initial-cluster-state", "new", InitialMembers::parseExists)
-            ? lookUp(own, all)
-            : ofNewCluster(flags, all);
+    boolean joins = flags.parse("initial-cluster-state", "new", InitialMembers::parseExists);
+    InitialMembers found;
+    if (owner != null) {
+      found = ofOwner(owner, ofNewCluster(flags, all), directory);
+    } else {
+      requireNoNodesIn(directory);
+      found = joins ? lookUp(own, all) : ofNewCluster(flags, all);
+    }
     found.write(directory, file);
     return found;
+  }
+
+  /// The folder of the node's data in `--data-dir`.
+  static Path data(Path directory) {
+    Path member = directory.resolve(DataDirectory.MEMBER);
+    return isBegun(directory) && !isBegun(member) ? directory : member;
+  }
+
+  static boolean isBegun(Path folder) {
+    return DataDirectory.isBegun(name -> Files.exists(folder.resolve(name)));
+  }
+
+  /// The node whose data are in a folder; null if the folder has no identity.
+  private static DataDirectory.@Nullable Identity owner(Path data) throws IOException {
+    if (!isBegun(data)) {
+      return null;
+    }
+    try (FileDisk disk = FileDisk.openForReading(data)) {
+      DataDirectory.requireFinished(disk);
+      return disk.list().contains(DataDirectory.IDENTITY) ? DataDirectory.identity(disk) : null;
+    }
+  }
+
+  /// The members in the flags, for the first start with data. As in etcd, the data decide about the
+  /// cluster, and not `--initial-cluster-token` or `--initial-cluster-state`.
+  private static InitialMembers ofOwner(
+      DataDirectory.Identity owner, InitialMembers listed, Path directory) throws ClusterException {
+    if (!owner.node().equals(listed.id)) {
+      throw ClusterException.local(
+          "%s belongs to node %s, and --name is %s".formatted(directory, owner.node(), listed.id),
+          "correct --name or --data-dir");
+    }
+    return new InitialMembers(owner.cluster(), owner.node(), listed.peers, List.of());
+  }
+
+  /// Refuses the parent of a data directory, in which the node would start without data.
+  private static void requireNoNodesIn(Path directory) throws ClusterException, IOException {
+    if (!Files.isDirectory(directory)) {
+      return;
+    }
+    try (Stream<Path> folders = Files.list(directory)) {
+      for (Path folder : folders.sorted().toList()) {
+        if (!folder.endsWith(DataDirectory.MEMBER) && isBegun(folder)) {
+          throw ClusterException.local(
+              "%s holds the data directory %s".formatted(directory, folder.getFileName()),
+              "give --data-dir " + folder + ", or an empty directory");
+        }
+      }
+    }
   }
 
   private static SortedMap<String, EtcdUrl> parseMembers(String text) {
@@ -170,12 +226,8 @@ record InitialMembers(
         "add it with 'etcdctl member add NAME --peer-urls=" + own + "'");
   }
 
-  private static InitialMembers read(FlagValues flags, Path directory, Path file)
+  private static InitialMembers read(FlagValues flags, DataDirectory.Identity identity, Path file)
       throws ClusterException, IOException {
-    DataDirectory.Identity identity;
-    try (FileDisk disk = FileDisk.openForReading(directory.resolve(MEMBER))) {
-      identity = DataDirectory.identity(disk);
-    }
     List<String> lines = Files.readAllLines(file);
     try {
       TreeMap<NodeId, Address> peers = new TreeMap<>();
@@ -196,7 +248,7 @@ record InitialMembers(
 
   /// Writes a line with the peers and a line with the members to join, before the node starts.
   private void write(Path directory, Path file) throws IOException {
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectory(directory);
     String text =
         peers.entrySet().stream()
                 .map(peer -> peer.getKey() + "=" + peer.getValue())

@@ -2,6 +2,7 @@ package io.raftctl.cli.local;
 
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -48,7 +49,7 @@ public final class LocalClusterCommand implements Subcommand {
           null,
           "--base-port",
           "P",
-          "Node 1 uses the ports P and P+1000 (HTTP), node 2 the next ones, and so on"
+          "Node 1 uses the ports P and P+1000 (HTTP), node 2 the next ones"
               + " (default: $RAFTCTL_BASE_PORT, else 7001 or the next free ports).");
   private final OptionSpec slow =
       number(
@@ -56,11 +57,12 @@ public final class LocalClusterCommand implements Subcommand {
           "--slow",
           "N",
           "Let everything take N times as long, up to 50, so that people can follow. With 20, a"
-              + " message takes 0.2s, and an election begins after 6s to 12s.");
+              + " message takes 0.2s.");
   private final OptionSpec tls =
       Options.flag("--tls", "Use TLS, with certificates that are made for this cluster.");
   private final OptionSpec restore =
       Options.file("--restore", "FILE", "Start from a snapshot; see 'raftctl snapshot'.");
+  private final RestoreFlags changes = new RestoreFlags();
   private final ProgramOptions program =
       new ProgramOptions("that of the last start, else $RAFTCTL_EXEC, else the built-in store");
   private final OptionSpec script =
@@ -106,7 +108,7 @@ public final class LocalClusterCommand implements Subcommand {
             "  raftctl local-cluster --detach --name demo && raftctl local-cluster stop demo");
     spec.addOption(nodes).addOption(name).addOption(data).addOption(ephemeral);
     spec.addOption(basePort).addOption(slow).addOption(tls).addOption(restore);
-    program.addTo(spec);
+    program.addTo(changes.addTo(spec));
     spec.addOption(script).addOption(detach).addOption(open);
     return spec.addPositional(action).addPositional(target);
   }
@@ -136,17 +138,19 @@ public final class LocalClusterCommand implements Subcommand {
           "--detach and --script cannot be combined",
           "run the script with 'local-cluster attach --script'");
     }
+    for (OptionSpec option : changes.all()) {
+      if (given(option) && text(restore) == null) {
+        throw ClusterException.usage(option.longestName() + " needs --restore", "name a snapshot");
+      }
+    }
     ClusterSession session = session(report);
     if (given(detach)) {
-      return session.detach(plan(report.console()), registry, preparation(report.console()));
+      return session.detach(plan(report.console()), registry, preparation(report));
     }
     ClusterSession.Input input = session.open(text(script));
     LocalCluster cluster =
         LocalCluster.start(
-            plan(report.console()),
-            registry,
-            JavaNodeProgram.small(),
-            preparation(report.console()));
+            plan(report.console()), registry, JavaNodeProgram.small(), preparation(report));
     return session.supervise(cluster, input);
   }
 
@@ -179,12 +183,14 @@ public final class LocalClusterCommand implements Subcommand {
     return plan;
   }
 
-  private LocalCluster.Preparation preparation(Console console) {
+  private LocalCluster.Preparation preparation(Report report) {
+    Console console = report.console();
     String file = text(restore);
     LocalCluster.Preparation state =
         file == null
             ? LocalCluster.Preparation.NONE
-            : new RestoredCluster(console.directory().resolve(file), file);
+            : new RestoredCluster(
+                console.directory().resolve(file), file, changes.chosen(), report);
     return cluster -> {
       state.prepare(cluster);
       program.preparation(console.env()).prepare(cluster);
@@ -202,6 +208,7 @@ public final class LocalClusterCommand implements Subcommand {
     String hint = "use it when you start a cluster";
     Options.refuse(
         action, hint, nodes, name, data, ephemeral, basePort, slow, tls, restore, detach);
+    Options.refuse(action, hint, changes.all());
     Options.refuse(action, hint, program.all());
     if (!chosen.equals("attach")) {
       Options.refuse(action, "use it with 'local-cluster attach'", script, open);

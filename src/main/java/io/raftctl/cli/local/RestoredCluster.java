@@ -1,6 +1,7 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.cli.snapshot.SnapshotFiles;
+import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.client.Problem;
@@ -9,6 +10,7 @@ import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.raft.NodeId;
 import io.raftctl.request.ErrorCode;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import java.io.BufferedInputStream;
@@ -21,7 +23,8 @@ import java.nio.file.Path;
 /// Creates the data directories of a new cluster from a snapshot, before its nodes start.
 ///
 /// @param name the name of the file in messages
-record RestoredCluster(Path file, String name) implements LocalCluster.Preparation {
+record RestoredCluster(Path file, String name, RestoreOptions changes, Report report)
+    implements LocalCluster.Preparation {
   @Override
   public void prepare(ClusterDescription cluster) throws ClusterException {
     for (NodeDescription node : cluster.nodes()) {
@@ -36,6 +39,7 @@ record RestoredCluster(Path file, String name) implements LocalCluster.Preparati
       for (NodeDescription node : cluster.nodes()) {
         restore(cluster.cluster(), node);
       }
+      SnapshotFiles.notes(cluster.nodes().getFirst().data(), changes).warn(report);
     } catch (NoSuchFileException e) {
       throw ClusterException.local("there is no file " + name, "check the name after --restore");
     } catch (SnapshotDamagedException e) {
@@ -49,7 +53,7 @@ record RestoredCluster(Path file, String name) implements LocalCluster.Preparati
 
   private void restore(String cluster, NodeDescription node) throws IOException {
     try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
-      SnapshotFiles.into(node.data(), cluster, new NodeId(node.id()), input, name);
+      SnapshotFiles.into(node.data(), cluster, new NodeId(node.id()), changes, input, name);
     }
   }
 }

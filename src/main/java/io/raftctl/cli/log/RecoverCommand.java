@@ -6,6 +6,8 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.NewNode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.snapshot.RestoreFlags;
+import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
@@ -48,6 +50,7 @@ public final class RecoverCommand implements Subcommand {
           .build();
   private final OptionSpec dryRun =
       Options.flag("--dry-run", "Show what would be recovered, and write nothing.");
+  private final RestoreFlags changes = new RestoreFlags();
 
   @Override
   public CommandSpec spec() {
@@ -68,12 +71,18 @@ public final class RecoverCommand implements Subcommand {
             "  raftctl recover --from raftctl-data/2 --as 1 --data-dir new/1");
     spec.addOption(from).addOption(as).addOption(data).addOption(cluster);
     spec.addOption(giveUp).addOption(dryRun);
-    return spec;
+    return changes.addTo(spec);
   }
 
   /// The new node, and the data that it is made from.
   private record Plan(
-      String source, Survivor survivor, long committed, NodeId id, String cluster, boolean dry) {
+      String source,
+      Survivor survivor,
+      long committed,
+      NodeId id,
+      String cluster,
+      RestoreNotes notes,
+      boolean dry) {
     long doubtful() {
       return survivor.last().index() - committed;
     }
@@ -117,6 +126,7 @@ public final class RecoverCommand implements Subcommand {
                 committed(survivor),
                 id,
                 name == null ? derivedName(survivor) : name,
+                RestoreNotes.of(survivor, changes.chosen()),
                 dry);
         if (!dry) {
           recover(plan, directory.resolve(target));
@@ -149,7 +159,8 @@ public final class RecoverCommand implements Subcommand {
   private static void recover(Plan plan, Path target) throws IOException {
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      plan.survivor.recoverInto(disk, plan.cluster, plan.id, incarnation, LOG);
+      plan.survivor.recoverInto(
+          disk, plan.cluster, plan.id, incarnation, plan.notes.options(), LOG);
     }
   }
 
@@ -195,6 +206,7 @@ public final class RecoverCommand implements Subcommand {
                   plan.cluster,
                   plan.survivor.newTerm(),
                   plan.survivor.last().index()));
+      plan.notes.lines().forEach(report::line);
       report.line(
           "start it with: raftctl node --cluster %s --id %s --data-dir %s"
               .formatted(plan.cluster, plan.id, target));
@@ -232,6 +244,7 @@ public final class RecoverCommand implements Subcommand {
     report.line(
         "new        cluster %s, which refuses the nodes of the old one; node %s, term %d"
             .formatted(plan.cluster, plan.id, survivor.newTerm()));
+    plan.notes.lines().forEach(report::line);
   }
 
   private static JsonObject json(Plan plan, String target, Report report) {
@@ -253,6 +266,7 @@ public final class RecoverCommand implements Subcommand {
     json.put("lastTerm", survivor.last().term());
     json.put("doubtfulEntries", plan.doubtful());
     json.put("givenUpIndex", survivor.givenUp());
+    plan.notes.addTo(json);
     return json;
   }
 }

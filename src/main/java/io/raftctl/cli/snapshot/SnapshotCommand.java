@@ -26,6 +26,7 @@ public final class SnapshotCommand implements Subcommand {
   private final OptionSpec cluster =
       Options.option(
           "--cluster", "NAME", "For restore: a name for the new cluster, other than the old one.");
+  private final RestoreFlags changes = new RestoreFlags();
 
   @Override
   public CommandSpec spec() {
@@ -47,7 +48,7 @@ public final class SnapshotCommand implements Subcommand {
             "  raftctl local-cluster --restore backup.snap --name copy");
     spec.addPositional(action).addPositional(file);
     spec.addOption(data).addOption(id).addOption(cluster);
-    return client.addTo(spec);
+    return client.addTo(changes.addTo(spec));
   }
 
   @Override
@@ -55,6 +56,7 @@ public final class SnapshotCommand implements Subcommand {
     String chosen = action.getValue();
     if (!chosen.equals("restore")) {
       Options.refuse(action, "use it with 'snapshot restore'", data, id, cluster);
+      Options.refuse(action, "use it with 'snapshot restore'", changes.all());
     }
     SnapshotFiles files = new SnapshotFiles(report);
     String name = file.getValue();
@@ -84,7 +86,7 @@ public final class SnapshotCommand implements Subcommand {
               + name
               + " --cluster new --id 1 --data-dir new/1");
     }
-    return files.restore(name, directory, node, called);
+    return files.restore(name, directory, node, called, changes.chosen());
   }
 
   private static @Nullable String text(OptionSpec option) {

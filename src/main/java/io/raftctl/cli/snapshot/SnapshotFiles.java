@@ -10,8 +10,11 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
+import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotHeader;
@@ -74,7 +77,8 @@ public final class SnapshotFiles {
     }
   }
 
-  ExitCode restore(String name, String directory, String node, String called)
+  ExitCode restore(
+      String name, String directory, String node, String called, RestoreOptions changes)
       throws ClusterException, IOException {
     Path target = report.console().directory().resolve(directory);
     String cluster = NewNode.cluster(called);
@@ -84,7 +88,8 @@ public final class SnapshotFiles {
         requireRestorable(name, cluster); // Before the directory is touched.
       }
       try (InputStream input = open(name)) {
-        printRestored(into(target, cluster, id, input, name), name, target, id, cluster);
+        Snapshot snapshot = into(target, cluster, id, changes, input, name);
+        printRestored(snapshot, notes(target, changes), name, target, id, cluster);
       }
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
@@ -112,27 +117,43 @@ public final class SnapshotFiles {
   }
 
   private void printRestored(
-      Snapshot snapshot, String name, Path target, NodeId id, String cluster) {
+      Snapshot snapshot, RestoreNotes notes, String name, Path target, NodeId id, String cluster) {
     if (report.json()) {
       JsonObject json = new JsonObject();
       json.put("cluster", cluster);
       json.put("id", id.value());
       json.put("dataDir", target.toAbsolutePath().normalize().toString());
       json.put("index", snapshot.last().index());
+      notes.addTo(json);
       report.line(json);
     } else {
       report.line(
           "restored %s: node %s of cluster %s begins after index %d"
               .formatted(name, id, cluster, snapshot.last().index()));
+      notes.lines().forEach(report::line);
+    }
+  }
+
+  /// The notes about a directory that was just restored.
+  public static RestoreNotes notes(Path target, RestoreOptions changes) throws IOException {
+    try (FileDisk disk = FileDisk.openForReading(target);
+        Survivor data = Survivor.open(disk, 0)) {
+      return RestoreNotes.of(data, changes);
     }
   }
 
   /// Restores one node's directory.
   public static Snapshot into(
-      Path target, String cluster, NodeId id, InputStream input, String name) throws IOException {
+      Path target,
+      String cluster,
+      NodeId id,
+      RestoreOptions changes,
+      InputStream input,
+      String name)
+      throws IOException {
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      return Restore.into(disk, cluster, id, incarnation, input, name);
+      return Restore.into(disk, cluster, id, incarnation, changes, input, name);
     }
   }
 
@@ -142,6 +163,10 @@ public final class SnapshotFiles {
     if (!Files.isDirectory(path)) {
       return report.failed(
           "there is no directory " + directory, "give the data directory of a node");
+    }
+    Path member = Path.of(directory, DataDirectory.MEMBER);
+    if (Files.isDirectory(path.resolve(DataDirectory.MEMBER))) {
+      return report.failed(directory + " is the --data-dir of 'raftctl etcd'", "give " + member);
     }
     List<Path> files;
     try (Stream<Path> all = Files.list(path)) {

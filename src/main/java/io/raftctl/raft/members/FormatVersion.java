@@ -21,8 +21,13 @@ public final class FormatVersion {
   /// release has used the numbers 1 and 2.
   public static final int RELEASE_0_2 = 3;
 
+  /// The formats that release 0.3.0 adds: the [RestoreEntry], and states of the store with skipped
+  /// revisions. A restored cluster writes them from its beginning, because older releases refuse
+  /// the directories of its first members.
+  public static final int RELEASE_0_3 = 4;
+
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_2;
+  public static final int NEWEST = RELEASE_0_3;
 
   private FormatVersion() {}
 }

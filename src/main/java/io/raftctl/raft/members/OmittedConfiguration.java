@@ -27,7 +27,8 @@ public final class OmittedConfiguration {
     if (data.length == 0) {
       return FormatVersion.FIRST;
     }
-    int formats = data.length == Integer.BYTES ? ByteBuffer.wrap(data).getInt() : -1;
+    boolean isKnown = data.length == Integer.BYTES || RestoreEntry.decode(data) != null;
+    int formats = isKnown ? ByteBuffer.wrap(data).getInt() : -1;
     if (formats < FormatVersion.FIRST || formats > FormatVersion.NEWEST) {
       throw new IllegalArgumentException(
           "the cluster was recovered from data of a newer release; upgrade this node");

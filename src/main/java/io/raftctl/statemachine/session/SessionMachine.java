@@ -159,6 +159,24 @@ public final class SessionMachine {
     machine.beginRevisions();
   }
 
+  /// Applies the entry with which a restored cluster begins.
+  ///
+  /// @param revision as in [StateMachine#raiseRevision]; 0 to keep the revision
+  public void beginRestored(LogPosition at, long revision, boolean dropsTokens) {
+    if (revision > 0) {
+      machine.raiseRevision(revision);
+    }
+    use(new TokenTable(at.index(), (dropsTokens ? TokenTable.EMPTY : tokens).byId()));
+  }
+
+  /// Makes [#tokens] ignore all changes up to an entry. A restore that drops the tokens must not
+  /// accept them while the new cluster has no leader yet.
+  public void hideTokensUpTo(long index) {
+    if (index >= newestTokens.changedAt()) {
+      newestTokens = new TokenTable(index, TokenTable.EMPTY.byId());
+    }
+  }
+
   /// See [StateMachine#ready].
   public void ready() {
     machine.ready();

@@ -188,6 +188,11 @@ public final class KeyValueStore implements StateMachine {
   }
 
   @Override
+  public void raiseRevision(long revision) {
+    replace(space.raisedTo(revision));
+  }
+
+  @Override
   public Reply query(byte[] command) {
     return switch (StoreCommand.parse(command)) {
       case Get get -> read(get);

@@ -63,11 +63,12 @@ record StoreState(KeySpace space) implements StateMachine.State {
     int version = in.readUnsignedByte();
     return switch (version) {
       case VERSION -> new StoreState(readValues(in));
-      case KeySpaceFormat.VERSION -> new StoreState(KeySpaceFormat.read(in));
+      case KeySpaceFormat.VERSION, KeySpaceFormat.WITH_GAPS ->
+          new StoreState(KeySpaceFormat.read(in, version));
       default ->
           throw new IOException(
               "the store's state has the version %d, and this raftctl knows versions up to %d"
-                  .formatted(version, KeySpaceFormat.VERSION));
+                  .formatted(version, KeySpaceFormat.WITH_GAPS));
     };
   }
 

@@ -8,10 +8,12 @@ import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.OmittedConfiguration;
+import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentedLog;
@@ -104,7 +106,7 @@ public final class Survivor implements Closeable {
   private void requireWhole() {
     List<EntryId> lost =
         log.damaged().stream()
-            .filter(entry -> entry.kind() == Entry.Kind.COMMAND)
+            .filter(entry -> changesState(entry.kind(), entry.length()))
             .map(DamagedEntry::id)
             .filter(id -> keepsLog() && id.index() > base.index())
             .toList();
@@ -127,6 +129,11 @@ public final class Survivor implements Closeable {
                     ADVICE,
                     first)
             + " drops it and all later entries");
+  }
+
+  /// Whether an entry is a command, or the [RestoreEntry] of an earlier restore.
+  private static boolean changesState(Entry.Kind kind, int length) {
+    return kind == Entry.Kind.COMMAND || (kind == Entry.Kind.NO_OP && length == RestoreEntry.BYTES);
   }
 
   public Identity identity() {
@@ -169,6 +176,13 @@ public final class Survivor implements Closeable {
     return term() + 1;
   }
 
+  /// Passes on the sections of the snapshot up to [#base()], if there is one.
+  public void sections(SnapshotReader.Sections taker) throws IOException {
+    if (snapshot != null) {
+      SnapshotStore.inspect(disk, identity.cluster(), snapshot, reader -> reader.sections(taker));
+    }
+  }
+
   /// Passes on the entries after [#base()] as the new cluster has them, in order.
   public void entries(EntryTaker taker) throws IOException {
     if (!keepsLog()) {
@@ -185,7 +199,7 @@ public final class Survivor implements Closeable {
 
   private Entry kept(Inspection.Found found) {
     byte[] data = found.data();
-    if (found.kind() != Entry.Kind.COMMAND) {
+    if (!changesState(found.kind(), data == null ? 0 : data.length)) {
       byte[] formats = OmittedConfiguration.encode(formats(found, data));
       return new Entry(found.id(), Entry.Kind.NO_OP, formats);
     }
@@ -252,7 +266,12 @@ public final class Survivor implements Closeable {
   /// @param options the options of its log
   /// @throws StorageException if the directory is in use, or the cluster's name is the old one
   public void recoverInto(
-      Disk target, String cluster, NodeId node, long incarnation, LogOptions options)
+      Disk target,
+      String cluster,
+      NodeId node,
+      long incarnation,
+      RestoreOptions changes,
+      LogOptions options)
       throws IOException {
     requireOther(cluster);
     DataDirectory.create(
@@ -260,6 +279,7 @@ public final class Survivor implements Closeable {
         cluster,
         node,
         incarnation,
+        new DataDirectory.Origin(last().index(), changes),
         options,
         empty -> {
           copySnapshot(target, cluster);
@@ -267,6 +287,13 @@ public final class Survivor implements Closeable {
             copyLog(copy);
           }
         });
+  }
+
+  /// The same for a cluster that continues with exactly the state of the survivor.
+  public void recoverInto(
+      Disk target, String cluster, NodeId node, long incarnation, LogOptions options)
+      throws IOException {
+    recoverInto(target, cluster, node, incarnation, RestoreOptions.NONE, options);
   }
 
   @Override

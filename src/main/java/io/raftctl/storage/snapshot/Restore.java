@@ -5,6 +5,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,22 +28,28 @@ public final class Restore {
   /// @throws SnapshotDamagedException if the snapshot is not intact
   /// @throws StorageException if the directory is in use, or the cluster's id is the old one
   public static Snapshot into(
-      Disk disk, String cluster, NodeId node, long incarnation, InputStream source, String name)
+      Disk disk,
+      String cluster,
+      NodeId node,
+      long incarnation,
+      RestoreOptions changes,
+      InputStream source,
+      String name)
       throws IOException {
     LogOptions options = new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
+    // If the source ends before its first byte, the directory must be unfinished, too.
+    DataDirectory.reserve(disk, cluster, node);
+    SnapshotReader reader = new SnapshotReader(source, name);
+    requireOther(reader.header(), cluster, name);
     Snapshot[] restored = new Snapshot[1];
     DataDirectory.create(
         disk,
         cluster,
         node,
         incarnation,
+        new DataDirectory.Origin(reader.header().last().index(), changes),
         options,
-        _ -> {
-          // Not read earlier: if the source ends too early, the directory must be unfinished.
-          SnapshotReader reader = new SnapshotReader(source, name);
-          requireOther(reader.header(), cluster, name);
-          restored[0] = copySnapshot(disk, cluster, reader);
-        });
+        _ -> restored[0] = copySnapshot(disk, cluster, reader));
     return restored[0];
   }
 

@@ -25,18 +25,23 @@ public final class OneNodeStore implements AutoCloseable {
 
   /// @param folder for the data and the files of commands
   public OneNodeStore(Path folder) throws IOException, StartException {
+    this(folder, "test", "data");
+  }
+
+  /// @param data the data directory in `folder`
+  public OneNodeStore(Path folder, String cluster, String data) throws IOException, StartException {
     NodeId id = new NodeId("1");
     Address address = new Address("127.0.0.1", FreePorts.choose(1).getFirst());
     server =
         NodeServer.start(
             new NodeSettings(
-                "test",
+                cluster,
                 id,
                 address,
                 new Address("127.0.0.1", 0),
                 new TreeMap<>(Map.of(id, address)),
                 List.of(),
-                folder.resolve("data"),
+                folder.resolve(data),
                 Duration.ofMillis(200),
                 Duration.ofMillis(20),
                 false,
@@ -48,6 +53,10 @@ public final class OneNodeStore implements AutoCloseable {
         new Shell(
             InputStream.nullInputStream(), Map.of(Endpoints.VARIABLE, address.toString()), folder);
     Await.until("the node leads", () -> shell.run("status").code() == ExitCode.DONE);
+  }
+
+  public Address address() {
+    return server.address();
   }
 
   public Shell shell() {

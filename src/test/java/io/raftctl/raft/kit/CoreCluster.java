@@ -11,6 +11,7 @@ import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.RestoreEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -70,6 +71,17 @@ public final class CoreCluster {
     List<Entry> entries = Shorthand.log(log);
     HardState hardState = new HardState(entries.getLast().term() + 1, null);
     return withIncarnations(nodes, nodes, hardState, entries);
+  }
+
+  /// The same with a [RestoreEntry] for each node, whose revision is the number of the node.
+  ///
+  /// @param lastIndex the last entry of the old cluster in `log`
+  public static CoreCluster restored(int nodes, String log, long lastIndex) {
+    CoreCluster cluster = recovered(nodes, log);
+    for (int node = 1; node <= nodes; node++) {
+      cluster.node(node).restore(new RaftConfig.Restored(lastIndex, new RestoreEntry(node, false)));
+    }
+    return cluster;
   }
 
   private static CoreCluster withIncarnations(

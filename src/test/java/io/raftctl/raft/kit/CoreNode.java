@@ -159,6 +159,12 @@ public final class CoreNode {
     return config.formats();
   }
 
+  /// Restarts the node as one of a restored cluster.
+  void restore(RaftConfig.Restored start) {
+    config = config.with(start);
+    restart();
+  }
+
   /// Restarts the node with a release that understands this version of the formats.
   void upgrade(int formats) {
     config =

@@ -11,11 +11,13 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
+import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentName;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /// Checks data directories without changing them, and recovers data of stopped nodes.
 final class OfflineTest {
+  private static final RestoreOptions CHANGES = new RestoreOptions(true, false);
   private static final LogOptions OPTIONS = new LogOptions(2048, Runnable::run);
 
   private final SimulatedDisk disk = disk("disk");
@@ -131,7 +134,7 @@ final class OfflineTest {
       assertThat(survivor.base()).isEqualTo(new EntryId(1, 10));
       assertThat(survivor.last()).isEqualTo(new EntryId(3, 30));
       assertThat(survivor.newTerm()).isEqualTo(8);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.hardState()).isEqualTo(new HardState(8, null));
@@ -157,7 +160,7 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 0)) {
       assertThat(survivor.lostHardState()).isTrue();
       assertThat(survivor.newTerm()).isEqualTo(4);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.hardState()).isEqualTo(new HardState(4, null));
@@ -181,7 +184,9 @@ final class OfflineTest {
     fill(disk);
     try (Survivor survivor = Survivor.open(disk, 0)) {
       assertThatThrownBy(
-              () -> survivor.recoverInto(disk("target"), "test", new NodeId("1"), 7, OPTIONS))
+              () ->
+                  survivor.recoverInto(
+                      disk("target"), "test", new NodeId("1"), 7, CHANGES, OPTIONS))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("another name");
     }
@@ -238,7 +243,7 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 23)) {
       assertThat(survivor.last()).isEqualTo(new EntryId(2, 22));
       assertThat(survivor.newTerm()).as("above the terms of the omitted entries").isEqualTo(8);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.read(11, log.terms().lastIndex(), Long.MAX_VALUE))
@@ -275,15 +280,29 @@ final class OfflineTest {
             entry(1, 4));
   }
 
+  /// Without it, the later commands would get other revisions, and dropped tokens would return.
+  @Test
+  void damagedEntryOfAnEarlierRestoreIsALoss() throws IOException {
+    byte[] data = new RestoreEntry(1000, true).encode();
+    try (SegmentedLog log = open(disk)) {
+      log.write(
+          new HardState(1, null),
+          List.of(entry(1, 1), new Entry(new EntryId(1, 2), Entry.Kind.NO_OP, data), entry(1, 3)));
+      log.sync();
+    }
+    rot(new EntryId(1, 2));
+    assertThatThrownBy(() -> Survivor.open(disk, 0)).hasMessageContaining("--give-up 2 ");
+  }
+
   /// An interrupted first start, or release 0.1.0, leaves `identity.tmp`.
   @Test
   void recoveryFollowsAnInterruptedFirstStart() throws IOException {
     fill(disk);
     SimulatedDisk target = disk("target");
     try (Survivor survivor = Survivor.open(disk, 0)) {
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
       target.rename("identity", "identity.tmp");
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
     }
     assertThat(verify(target).findings()).isEmpty();
   }
@@ -296,12 +315,13 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 0)) {
       for (long room = SimulatedDisk.SECTOR; room <= 4096; room += SimulatedDisk.SECTOR) {
         target.limit(room);
-        assertThatThrownBy(() -> survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS))
+        assertThatThrownBy(
+                () -> survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS))
             .hasMessageContaining("target/");
         assertUnfinished(target);
       }
       target.limit(Long.MAX_VALUE);
-      survivor.recoverInto(target, "other", new NodeId("8"), 8, OPTIONS);
+      survivor.recoverInto(target, "other", new NodeId("8"), 8, CHANGES, OPTIONS);
     }
     assertThat(DataDirectory.identity(target).node()).isEqualTo(new NodeId("8"));
     assertThat(verify(target).findings()).isEmpty();
@@ -312,7 +332,7 @@ final class OfflineTest {
     fill(disk);
     try (Survivor survivor = Survivor.open(disk, 0)) {
       SimulatedDisk whole = disk("target");
-      survivor.recoverInto(whole, "new", new NodeId("9"), 7, OPTIONS);
+      survivor.recoverInto(whole, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
       for (long operation = 1; operation <= whole.operations(); operation++) {
         for (int seed = 0; seed < 8; seed++) {
           try {
@@ -333,7 +353,7 @@ final class OfflineTest {
     for (long end : new long[] {operation, 1 + random.nextInt(40)}) {
       target.crashAfter(end);
       try {
-        survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+        survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
       } catch (SimulatedCrash e) {
         // The planned crash.
       }
@@ -347,7 +367,7 @@ final class OfflineTest {
         assertUnfinished(target);
       }
     }
-    survivor.recoverInto(target, "new", new NodeId("9"), 7, OPTIONS);
+    survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
     assertThat(verify(target).findings()).isEmpty();
   }
 

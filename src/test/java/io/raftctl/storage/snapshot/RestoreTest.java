@@ -8,10 +8,12 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,14 @@ class RestoreTest {
   }
 
   private void restore(String cluster, byte[] source) throws IOException {
-    Restore.into(target, cluster, NODE, 7, new ByteArrayInputStream(source), "-");
+    Restore.into(
+        target,
+        cluster,
+        NODE,
+        7,
+        new RestoreOptions(true, false),
+        new ByteArrayInputStream(source),
+        "-");
   }
 
   /// A connection may break before the first byte of the snapshot.
@@ -55,6 +64,18 @@ class RestoreTest {
     restore("new", whole);
     assertThat(DataDirectory.identity(target).cluster()).isEqualTo("new");
     assertThat(SnapshotStore.names(target)).hasSize(1);
+  }
+
+  /// Release 0.2.0 knows only version 2, and would start without raising the revision.
+  @Test
+  void identityHasANewVersionOnlyIfTheRestoreChangesSomething() throws IOException {
+    restore("new", snapshot());
+    assertThat(ByteBuffer.wrap(target.contents("identity")).getInt(4)).isEqualTo(3);
+
+    SimulatedDisk plain = new SimulatedDisk("plain", new SplittableRandom(1));
+    Restore.into(
+        plain, "new", NODE, 7, RestoreOptions.NONE, new ByteArrayInputStream(snapshot()), "-");
+    assertThat(ByteBuffer.wrap(plain.contents("identity")).getInt(4)).isEqualTo(2);
   }
 
   private void assertUnfinished() {

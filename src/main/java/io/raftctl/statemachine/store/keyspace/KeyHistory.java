@@ -10,6 +10,9 @@ import org.pcollections.TreePMap;
 /// most of their nodes, so a read at an old revision is cheap: it repeats the events of one chunk
 /// at most.
 ///
+/// A chunk begins where the previous one ends, except after a restore: the revisions that it has
+/// skipped are a gap between two chunks.
+///
 /// The history is short until the first [Request] is applied. So a cluster that gets only text
 /// commands needs little memory and has small snapshots.
 ///
@@ -43,6 +46,11 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   record Chunk(long start, TreePMap<Bytes, KeyValue> keys, EventList events, long bytes) {
     static Chunk startingAt(long start, TreePMap<Bytes, KeyValue> keys) {
       return new Chunk(start, keys, EventList.EMPTY, 0);
+    }
+
+    /// The last revision whose keys the chunk has.
+    long end() {
+      return events.isEmpty() ? start : events.get(events.size() - 1).revision();
     }
 
     boolean isFull() {
@@ -119,6 +127,37 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   /// The same history, which may become long.
   KeyHistory asLong() {
     return isLong ? this : new KeyHistory(full, open, bytes, true);
+  }
+
+  /// The same history, followed by a gap up to a later revision with the same keys.
+  KeyHistory skippedTo(long revision, TreePMap<Bytes, KeyValue> keys) {
+    return new KeyHistory(
+        full.plus(open.start(), open), Chunk.startingAt(revision, keys), bytes, isLong);
+  }
+
+  boolean hasGaps() {
+    return full.values().stream().anyMatch(chunk -> skips(chunk.end() + 1));
+  }
+
+  /// Whether a restore has skipped the events of a revision. This includes the revision at the end
+  /// of a gap, whose keys are known.
+  boolean skips(long revision) {
+    return revision > first() && revision <= open.start() && revision > chunkOf(revision - 1).end();
+  }
+
+  /// Whether a restore has skipped a revision, so that its keys are unknown.
+  boolean lacksKeysAt(long revision) {
+    return skips(revision) && chunkOf(revision).start() != revision;
+  }
+
+  /// The first revision from this one on whose events no restore has skipped.
+  long afterGaps(long revision) {
+    long next = revision;
+    while (skips(next)) {
+      Long end = full.ceilingKey(next);
+      next = (end == null ? open.start() : end) + 1;
+    }
+    return next;
   }
 
   /// Whether the last write takes much memory.

@@ -20,6 +20,10 @@ public final class KeySpace {
   /// The compacted revision before the first compaction, as in etcd.
   static final long NOT_COMPACTED = -1;
 
+  /// The revisions that a restore skips if its clock is behind the revision. A cluster with 100,000
+  /// writes a second needs more than 100 days for them.
+  static final long SKIPPED_WITHOUT_CLOCK = 1_000_000_000_000L;
+
   /// The estimated memory of a key, without its text and its value.
   private static final long KEY_BYTES = 130;
 
@@ -83,6 +87,17 @@ public final class KeySpace {
     return new KeySpace(1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs));
   }
 
+  /// The same keys at a much later revision. The revisions in between count as compacted, and the
+  /// history before them stays.
+  ///
+  /// @param wanted the new revision, if it is above the current one
+  public KeySpace raisedTo(long wanted) {
+    assert hasRevisions() : "revisions begin before they are raised";
+    long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
+    return new KeySpace(
+        next, compacted, pairs, leases, length, history.skippedTo(next, pairs), unrecorded);
+  }
+
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
   public boolean hasRevisions() {
     return revision > 0;
@@ -103,6 +118,14 @@ public final class KeySpace {
   public long watchableRevision() {
     // The history has the keys at its first revision, but not the events. Revision 1 has none.
     return history.first() > 1 ? Math.max(compacted, history.first() + 1) : compacted;
+  }
+
+  /// The first revision from this one on that can be watched. It is a later one if this one was
+  /// compacted, or skipped by a restore.
+  public long watchableRevision(long from) {
+    long kept = Math.max(from, watchableRevision());
+    long first = Math.max(kept, history.first() + 1); // Revision 1 has no events.
+    return history.skips(first) ? history.afterGaps(first) : kept;
   }
 
   TreePMap<Bytes, KeyValue> pairs() {
@@ -236,6 +259,9 @@ public final class KeySpace {
     if (wanted < compacted && wanted < revision) {
       throw new StoreException(Code.COMPACTED);
     }
+    if (history.lacksKeysAt(wanted)) {
+      throw new StoreException(Code.COMPACTED);
+    }
   }
 
   /// A hash of all keys at a revision; 0 for the newest. Nodes with the same keys have the same
@@ -254,7 +280,7 @@ public final class KeySpace {
     // Otherwise a store that has reached its quota would stay full after all keys were deleted,
     // because the events contain the old values.
     boolean dropsLastWrite = at == revision && history.endsWithLargeWrite(at);
-    if (at <= compacted && !dropsLastWrite) {
+    if ((at <= compacted && !dropsLastWrite) || history.lacksKeysAt(at)) {
       throw new StoreException(Code.COMPACTED);
     }
     if (at > revision) {
@@ -265,7 +291,8 @@ public final class KeySpace {
       return new KeySpace(revision, at, pairs, leases, length, none, unrecorded);
     }
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
-    KeyHistory left = at - 1 > history.first() ? history.since(at - 1) : history;
+    long first = history.skips(at) ? at : at - 1;
+    KeyHistory left = first > history.first() ? history.since(first) : history;
     return new KeySpace(revision, at, pairs, leases, length, left, unrecorded);
   }
 
@@ -310,12 +337,13 @@ public final class KeySpace {
   /// early, so call again with the revision after the last event; it is empty if there are no
   /// events yet.
   ///
-  /// @throws StoreException if the revision is older than the [#watchableRevision]
+  /// @throws StoreException if the revision cannot be watched ([#watchableRevision(long)])
   public List<KeyChange> events(long from) throws StoreException {
-    if (from < watchableRevision()) {
+    long first = Math.max(from, history.first() + 1);
+    if (from < watchableRevision() || history.skips(first)) {
       throw new StoreException(Code.COMPACTED);
     }
-    return history.from(Math.max(from, history.first() + 1));
+    return history.from(first);
   }
 
   /// The same for a watch that has all earlier events of its keys. It continues after a write that

@@ -14,7 +14,7 @@ import org.pcollections.TreePMap;
 /// all events since then. [FieldFormat] has the common parts.
 ///
 /// ```
-/// state   version (1 byte, 2)  compacted (8)  number of leases (8)  lease …, ids ascending
+/// state   version (1 byte)  compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
@@ -22,10 +22,14 @@ import org.pcollections.TreePMap;
 ///         key (bytes)  value (bytes), unless it is a deletion  lease (8), if there is one
 /// ```
 ///
-/// The chunks are kept as they are, because they decide which revisions are dropped next.
+/// The chunks are kept as they are, because they decide which revisions are dropped next. In
+/// version 2, each chunk begins where the previous one ends. In version 3 it may begin later.
 public final class KeySpaceFormat {
   /// The version of the store's state. Version 1 has no revisions.
   public static final int VERSION = 2;
+
+  /// The version of a state whose history has revisions that a restore has skipped.
+  public static final int WITH_GAPS = 3;
 
   private static final long END = -1;
 
@@ -36,7 +40,7 @@ public final class KeySpaceFormat {
   private KeySpaceFormat() {}
 
   public static void write(KeySpace space, DataOutputStream out) throws IOException {
-    out.writeByte(VERSION);
+    out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
     out.writeLong(space.compactedRevision());
     out.writeLong(space.leases().size());
     for (Lease lease : space.leases().values()) {
@@ -81,7 +85,7 @@ public final class KeySpaceFormat {
   }
 
   /// Reads the rest after the version.
-  public static KeySpace read(DataInputStream in) throws IOException {
+  public static KeySpace read(DataInputStream in, int version) throws IOException {
     long compacted = in.readLong();
     TreePMap<Long, Lease> leases = TreePMap.empty();
     for (long left = in.readLong(); left > 0; left--) {
@@ -100,7 +104,10 @@ public final class KeySpaceFormat {
     List<Chunk> chunks = new ArrayList<>();
     long revision = 0;
     for (long start = in.readLong(); start != END; start = in.readLong()) {
-      require(revision == 0 ? start > 0 : start == revision);
+      require(
+          revision == 0
+              ? start > 0
+              : start == revision || (version == WITH_GAPS && start > revision));
       revision = start;
       TreePMap<Bytes, KeyValue> keys = pairs;
       TreePMap<Bytes, KeyValue> before = pairs; // All keys at the previous revision.

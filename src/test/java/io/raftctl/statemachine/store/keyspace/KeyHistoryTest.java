@@ -35,8 +35,8 @@ class KeyHistoryTest {
 
   private static KeySpace read(byte[] written) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(written));
-    assertThat(in.readByte()).isEqualTo((byte) KeySpaceFormat.VERSION);
-    return KeySpaceFormat.read(in);
+
+    return KeySpaceFormat.read(in, in.readByte());
   }
 
   private static KeySpace after(KeySpace space, Request request) {
@@ -309,5 +309,52 @@ class KeyHistoryTest {
       byte[] shorter = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> read(shorter)).isInstanceOf(IOException.class);
     }
+  }
+
+  private static KeySpace put(KeySpace space, String value) {
+    return space.put(Bytes.of("k"), Bytes.of(value));
+  }
+
+  /// Writes at the revisions 2, 3 and 201, and restores that end at 100 and 200.
+  private static KeySpace restoredTwice() {
+    return put(put(put(KeySpace.EMPTY.withRevisions(), "a"), "b").raisedTo(100).raisedTo(200), "c");
+  }
+
+  @Test
+  void revisionsThatARestoreHasSkippedCountAsCompacted() throws Exception {
+    KeySpace space = read(written(restoredTwice()));
+    assertThat(space.revision()).isEqualTo(201);
+    for (long revision : List.of(3L, 100L, 200L)) {
+      assertThat(at(space, revision).getFirst().value()).isEqualTo(Bytes.of("b"));
+    }
+    for (long revision : List.of(4L, 99L, 101L, 199L)) {
+      assertThatThrownBy(() -> at(space, revision)).hasMessage("COMPACTED");
+      assertThatThrownBy(() -> space.apply(new Request.Compact(revision))).hasMessage("COMPACTED");
+    }
+    for (long revision : List.of(4L, 100L, 101L, 200L)) {
+      assertThatThrownBy(() -> space.events(revision)).hasMessage("COMPACTED");
+      assertThat(space.watchableRevision(revision)).isEqualTo(201);
+    }
+    assertThat(space.watchableRevision(3)).isEqualTo(3);
+    assertThat(space.events(1)).extracting(KeyChange::revision).containsExactly(2L, 3L);
+    assertThat(space.events(201)).extracting(KeyChange::revision).containsExactly(201L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {3, 100, 200, 201})
+  void onlyAHistoryWithGapsNeedsTheNewFormat(long compacted) throws Exception {
+    byte[] written = written(after(restoredTwice(), new Request.Compact(compacted)));
+    assertThat((int) written[0])
+        .isEqualTo(compacted < 200 ? KeySpaceFormat.WITH_GAPS : KeySpaceFormat.VERSION);
+    KeySpace space = read(written);
+    assertThat(at(space, compacted)).hasSize(1);
+    assertThatThrownBy(() -> at(space, compacted - 1)).hasMessage("COMPACTED");
+    assertThat(space.watchableRevision(1)).isEqualTo(compacted == 3 ? 3 : 201);
+  }
+
+  @Test
+  void restoreWithAClockThatIsBehindRaisesTheRevisionToo() {
+    assertThat(restoredTwice().raisedTo(50).revision())
+        .isEqualTo(201 + KeySpace.SKIPPED_WITHOUT_CLOCK);
   }
 }
