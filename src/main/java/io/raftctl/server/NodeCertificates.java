@@ -77,15 +77,17 @@ final class NodeCertificates {
                 problems.add(expiry(file, certificate, now));
               }
             });
-    if (ofPeers != null
-        && ofPeers.certificate() instanceof X509Certificate own
-        && !Stream.of(CertificateUse.values()).allMatch(use -> use.isAllowedBy(own))) {
+    if (ofPeers != null && lacksAUse(ofPeers.certificate())) {
       problems.add(
           ("other nodes refuse the certificate in %s; its extended key usage needs both"
                   + " serverAuth and clientAuth")
               .formatted(ofPeers.files().certificate()));
     }
     return problems;
+  }
+
+  private static boolean lacksAUse(@Nullable X509Certificate own) {
+    return own != null && !Stream.of(CertificateUse.values()).allMatch(use -> use.isAllowedBy(own));
   }
 
   private static String expiry(String file, X509Certificate certificate, Instant now) {

@@ -245,14 +245,17 @@ class RefusalsEndToEndTest {
   }
 
   @Test
-  void handshakeIsThatOfTls13() throws Exception {
+  void handshakeIsThatOfTls13UnlessTheClientHasOnlyTls12() throws Exception {
     String host = CertifiedMachines.host(1);
     ProcessRun trusted = handshake("-verify_hostname", host);
     trusted.assertExit(0);
     assertThat(trusted.err()).contains("Protocol version: TLSv1.3", "Verification: OK");
     assertThat(handshake("-verify_hostname", "elsewhere.raftctl.test").err())
         .contains("hostname mismatch");
-    assertThat(handshake("-tls1_2").err()).contains("alert protocol version");
+    assertThat(handshake("-tls1_2").err())
+        .contains("Protocol version: TLSv1.2", "Verification: OK");
+    assertThat(handshake("-tls1_1", "-cipher", "ALL:@SECLEVEL=0").err())
+        .contains("alert protocol version");
   }
 
   private static ProcessRun strangerAtTheLeader() throws Exception {

@@ -34,17 +34,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The log of a node with TLS names each act of an operator.
 class OperatorLogTest {
-  private static final Duration DAY = Duration.ofDays(1);
+  private static final Duration YEAR = Duration.ofDays(365);
 
   @TempDir private Path folder;
 
   @BeforeEach
   void issue() throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(folder);
-    authority.issue("1", CertifiedName.ofNode("1", List.of("127.0.0.1")), DAY);
+    authority.issue("1", CertifiedName.ofNode("1", List.of("127.0.0.1")), YEAR);
     authority.issue(
-        "ann", CertifiedName.ofClient("ann", Set.of(ClientRole.OPERATE, ClientRole.BREAK)), DAY);
-    authority.issue("bob", CertifiedName.ofClient("bob", Set.of(ClientRole.WRITE)), DAY);
+        "ann", CertifiedName.ofClient("ann", Set.of(ClientRole.OPERATE, ClientRole.BREAK)), YEAR);
+    authority.issue("bob", CertifiedName.ofClient("bob", Set.of(ClientRole.WRITE)), YEAR);
   }
 
   @AfterEach

@@ -35,7 +35,7 @@ class ProbesTest {
 
   private NodeTls tls() throws IOException {
     CertificateAuthority.create(folder)
-        .issue("1", CertifiedName.ofNode("1", List.of("127.0.0.1")), Duration.ofDays(1));
+        .issue("1", CertifiedName.ofNode("1", List.of("127.0.0.1")), Duration.ofDays(365));
     TlsFiles files =
         new TlsFiles(folder.resolve("1.crt"), folder.resolve("1.key"), folder.resolve("ca.crt"));
     return new NodeTls(TlsIdentity.load(files, _ -> {}), NodeTls.Mode.REQUIRE);

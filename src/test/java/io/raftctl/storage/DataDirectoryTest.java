@@ -154,7 +154,7 @@ final class DataDirectoryTest {
           .hasMessage(
               "disk/%s has the format version 7, and this raftctl knows version %d; start the"
                   + " version of raftctl that wrote it",
-              file, file.equals("hard-state") ? 1 : 2);
+              file, Map.of("hard-state", 1, "identity", 3).getOrDefault(file, 2));
     }
   }
 

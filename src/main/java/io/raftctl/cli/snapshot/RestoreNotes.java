@@ -52,7 +52,8 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
   private static void apply(Entry entry, SessionMachine machine) {
     LogPosition at = new LogPosition(entry.id().term(), entry.index());
     if (entry.kind() != Entry.Kind.COMMAND) {
-      if (RestoreEntry.decode(entry.data()) instanceof RestoreEntry earlier) {
+      RestoreEntry earlier = RestoreEntry.decode(entry.data());
+      if (earlier != null) {
         machine.beginRestored(at, 0, earlier.dropsTokens());
       }
       return;

@@ -99,13 +99,14 @@ public final class PortTls {
 
   private void failed(Channel connection, SSLException failure, TlsIdentity own) {
     String problem = TlsFailure.certificateProblem(failure);
+    String disagreement = TlsFailure.disagreement(failure);
     if (problem != null) {
       refused(connection, problem);
       LastAnswer.closeAfter(connection);
     } else if (TlsFailure.isDistrust(failure)) {
       refusals.log("a client at " + host(connection) + " " + TlsFailure.describe(failure, own));
-    } else if (TlsFailure.disagreement(failure) instanceof String reason) {
-      refused(connection, reason);
+    } else if (disagreement != null) {
+      refused(connection, disagreement);
     }
   }
 

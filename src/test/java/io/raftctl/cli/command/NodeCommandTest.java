@@ -10,14 +10,17 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.request.ErrorCode;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.NodeTls.Mode;
 import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,5 +112,25 @@ class NodeCommandTest {
     assertThat(run.err())
         .hasLineCount(1)
         .contains("--tls-mode: 'no' is not accept, prefer or require");
+  }
+
+  @Test
+  void lowestVersionOfTlsCanBeRaised(@TempDir Path certificates) throws Exception {
+    CertificateAuthority.create(certificates)
+        .issue("1", CertifiedName.ofNode("1", List.of("db1")), Duration.ofDays(1));
+    Map<String, String> env =
+        new TreeMap<>(
+            Map.of(
+                "RAFTCTL_TLS_CA",
+                "ca.crt",
+                "RAFTCTL_TLS_CERT",
+                "1.crt",
+                "RAFTCTL_TLS_KEY",
+                "1.key"));
+    assertThat(new NodeOptions().tls(env, certificates, _ -> {}).lowest())
+        .isEqualTo(TlsVersion.TLS_1_2);
+    env.put("RAFTCTL_TLS_MIN_VERSION", "TLS1.3");
+    assertThat(new NodeOptions().tls(env, certificates, _ -> {}).lowest())
+        .isEqualTo(TlsVersion.TLS_1_3);
   }
 }

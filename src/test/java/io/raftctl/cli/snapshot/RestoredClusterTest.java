@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +44,7 @@ class RestoredClusterTest {
 
   @TempDir private Path folder;
 
-  private enum Way {
+  enum Way {
     RESTORE,
     RECOVER
   }
@@ -214,7 +215,7 @@ class RestoredClusterTest {
     }
   }
 
-  private NodeServer start(String id, TreeMap<NodeId, Address> peers) throws Exception {
+  private NodeServer start(String id, SortedMap<NodeId, Address> peers) throws Exception {
     return NodeServer.start(
         new NodeSettings(
             "new",
