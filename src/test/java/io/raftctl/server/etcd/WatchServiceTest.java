@@ -85,6 +85,23 @@ class WatchServiceTest {
     }
   }
 
+  /// jetcd does not wait for the reply to its request.
+  @Test
+  void watchReportsTheNextWriteOfItsClientAndNoEarlierOne() {
+    for (int i = 0; i < 90; i++) {
+      Channel node = nodes.channels().get(i % 3);
+      assertThat(put("next/k", ByteString.EMPTY)).isPositive();
+      try (RecordedWatches stream = new RecordedWatches(node)) {
+        stream.send(prefix("next").build());
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("next/k")).build();
+        long revision = KVGrpc.newBlockingStub(node).put(put).getHeader().getRevision();
+        Await.until("the watch gets an event", () -> stream.replies().size() > 1);
+        assertThat(stream.replies().get(1).getEvents(0).getKv().getModRevision())
+            .isEqualTo(revision);
+      }
+    }
+  }
+
   /// As in etcd, where this holds until the first compaction.
   @Test
   void watchFromRevisionMinusOneGetsOnlyNewEvents() {
@@ -113,6 +130,28 @@ class WatchServiceTest {
     for (int i = 0; i < 300; i++) {
       revisions.add(put("slow/" + i, ByteString.copyFrom(new byte[50_000])));
     }
+    List<Long> reported = new ArrayList<>();
+    while (reported.size() < revisions.size()) {
+      stream.read().getEventsList().forEach(it -> reported.add(it.getKv().getModRevision()));
+    }
+    assertThat(reported).isEqualTo(revisions);
+    stream.cancel("the test ends", null);
+  }
+
+  /// The connection has the default limit of gRPC, as that of jetcd has.
+  @Test
+  void watchThatCatchesUpGetsRepliesBelowFourMebibytes() throws Exception {
+    List<Long> revisions = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      revisions.add(put("behind/k", ByteString.copyFrom(new byte[1_000_000])));
+    }
+    BlockingClientCall<WatchRequest, WatchResponse> stream =
+        WatchGrpc.newBlockingV2Stub(nodes.channels().getFirst())
+            .withMaxInboundMessageSize(4 << 20)
+            .watch();
+    WatchCreateRequest.Builder watch =
+        prefix("behind").setPrevKv(true).setStartRevision(revisions.getFirst());
+    stream.write(WatchRequest.newBuilder().setCreateRequest(watch).build());
     List<Long> reported = new ArrayList<>();
     while (reported.size() < revisions.size()) {
       stream.read().getEventsList().forEach(it -> reported.add(it.getKv().getModRevision()));
