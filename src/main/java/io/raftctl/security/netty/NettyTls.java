@@ -39,6 +39,10 @@ public final class NettyTls {
     // With TLS 1.2, a client could otherwise show another certificate on an open connection. Java
     // reads this property at the first handshake of a server.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+
+    // The JDK ends a handshake in which the client asks for a name with an underscore, as curl and
+    // etcdctl do. A node has one certificate, so it need not read that name.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
   }
 
   private NettyTls() {}
