@@ -9,6 +9,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
+import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
@@ -121,6 +122,7 @@ public final class InlineApplier implements Applier {
             case COMMAND -> apply(entry.id(), Objects.requireNonNull(command));
             case NO_OP -> {
               allow(OmittedConfiguration.formats(entry.data()));
+              beginIfRestored(entry);
               yield new Answer.Done(entry.id(), NOTHING);
             }
             case CONFIGURATION -> {
@@ -141,6 +143,12 @@ public final class InlineApplier implements Applier {
   private void allow(int formats) {
     if (formats >= FormatVersion.RELEASE_0_2) {
       machine.beginRevisions();
+    }
+  }
+
+  private void beginIfRestored(Entry entry) {
+    if (RestoreEntry.decode(entry.data()) instanceof RestoreEntry(long revision, boolean drops)) {
+      machine.beginRestored(new LogPosition(entry.id().term(), entry.index()), revision, drops);
     }
   }
 

@@ -105,6 +105,10 @@ public final class RunningNode implements Node {
     this.distances = new PeerDistances(config, tick, listener::changed);
     this.transport = transport;
     this.sessions = new SessionMachine(machine, new SessionTable(SessionLimits.DEFAULT));
+    RaftConfig.Restored restored = config.restored();
+    if (restored != null && restored.entry().dropsTokens()) {
+      sessions.hideTokensUpTo(restored.lastIndex());
+    }
     NodeStorage.Recovered applied = storage.recover(sessions);
     LogStore store = storage.log();
     Raft raft =

@@ -1,9 +1,8 @@
 package io.raftctl.cli.check;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.FileErrors;
@@ -18,7 +17,6 @@ import io.raftctl.linearizability.model.Models;
 import io.raftctl.page.CounterexamplePage;
 import io.raftctl.page.VerdictPage;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +138,7 @@ final class CheckReport {
   /// @return false after a failure, which is reported
   private boolean write(String html) {
     try {
-      Files.writeString(page, html, UTF_8);
+      PageFile.write(page, html);
       return true;
     } catch (IOException e) {
       report.failed(

@@ -38,7 +38,7 @@ final class StoryPages {
       if (code != ExitCode.DONE) {
         return code;
       }
-      page.write(story.title());
+      page.publish(story.title());
       Path written = Path.of(name, story.name() + ".html");
       if (report.json()) {
         JsonObject json = new JsonObject();

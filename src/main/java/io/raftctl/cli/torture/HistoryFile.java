@@ -3,11 +3,13 @@ package io.raftctl.cli.torture;
 import io.raftctl.client.FileErrors;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.format.HistoryLines;
+import io.raftctl.request.PrivateFiles;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,7 +24,8 @@ final class HistoryFile implements AutoCloseable {
 
   /// Creates the file, or empties an existing one.
   HistoryFile(Path path) throws IOException {
-    file = Files.newBufferedWriter(path, StandardCharsets.UTF_8);
+    file =
+        new BufferedWriter(new OutputStreamWriter(PrivateFiles.open(path), StandardCharsets.UTF_8));
   }
 
   void add(History history) {

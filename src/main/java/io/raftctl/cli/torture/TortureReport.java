@@ -2,6 +2,7 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
@@ -175,7 +176,7 @@ final class TortureReport implements RoundListener {
       file.requireWritten();
     }
     String title = "Torture, round " + ending.round();
-    Files.writeString(page, CounterexamplePage.of(title, ending.history(), ending.illegal(), ""));
+    PageFile.write(page, CounterexamplePage.of(title, ending.history(), ending.illegal(), ""));
   }
 
   private static String what(Verdict.Illegal illegal) {

@@ -137,6 +137,9 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     long bytes = 0;
     int revisions = 0;
     while (next <= store.revision()) {
+      if (!found.isEmpty() && store.watchableRevision(next) > next) {
+        break; // The events before a restore come first, and the next read fails.
+      }
       List<KeyChange> events = store.events(next, keys);
       int earlier = found.size(); // The number of found events before the current revision.
       for (KeyChange event : events) {

@@ -58,6 +58,11 @@ final class KeyEventReader implements AutoCloseable {
     return watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN);
   }
 
+  /// See [KeyWatch#position].
+  long position() {
+    return watch.position();
+  }
+
   @Override
   public void close() {
     notifier.remove(watch.keys(), watch);

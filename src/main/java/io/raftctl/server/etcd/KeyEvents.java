@@ -51,7 +51,7 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
         last.isEmpty()
             ? number("from", request.query().getOrDefault("from", String.valueOf(newest + 1)))
             : number("Last-Event-ID", last) + 1;
-    long compacted = local.watchableRevision();
+    long compacted = local.watchableRevision(from);
     if (from < compacted) {
       throw new RequestException(
           ErrorCode.EXPIRED,
@@ -72,7 +72,8 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
   public void writeTo(OutputStream target) throws IOException {
     ByteString start = ByteString.copyFrom(keys.start().buffer());
     ByteString end = ByteString.copyFrom(keys.end().buffer());
-    try (KeyEventReader reader = local.events(start, end, from)) {
+    KeyEventReader reader = local.events(start, end, from);
+    try (reader) {
       // The reader learns at once that the events have begun, and where it has to continue.
       long sent = Math.max(0, from - 1);
       target.write(": from revision %d\nid: %d\n\n".formatted(from, sent).getBytes(UTF_8));
@@ -88,7 +89,7 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
       }
     } catch (StoreException compacted) {
       JsonObject oldest = new JsonObject();
-      oldest.put("compactedRevision", local.watchableRevision());
+      oldest.put("compactedRevision", local.watchableRevision(reader.position() + 1));
       String event = "event: compacted\ndata: %s\n\n".formatted(JsonWriter.string(oldest));
       target.write(event.getBytes(UTF_8));
     } catch (InterruptedException e) {

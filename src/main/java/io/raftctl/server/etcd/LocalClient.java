@@ -106,9 +106,9 @@ final class LocalClient {
     return granted.getID();
   }
 
-  /// The oldest revision whose events this node has, or -1 if it has all.
-  long watchableRevision() {
-    return store.keysOrNone().watchableRevision();
+  /// The first revision from this one on whose events this node has.
+  long watchableRevision(long from) {
+    return store.keysOrNone().watchableRevision(from);
   }
 
   /// Reads the events of some keys from a revision on. The caller must close the reader.

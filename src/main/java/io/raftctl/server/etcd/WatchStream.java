@@ -380,7 +380,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private void cancelCompacted(KeyWatch watch) {
     watches.remove(watch.id());
     compactedIds.add(watch.id());
-    long oldest = store.keysOrNone().watchableRevision();
+    long oldest = store.keysOrNone().watchableRevision(watch.position() + 1);
     client.onNext(
         reply(watch.id(), 0)
             .setCanceled(true)
