@@ -8,6 +8,8 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Problem;
 import io.raftctl.raft.NodeId;
 import io.raftctl.request.ErrorCode;
+import io.raftctl.security.CertificateAuthority;
+import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
