@@ -113,7 +113,7 @@ class InheritanceEndToEndTest {
         Order.of(folder, "bash", "-c", CALLER, "bash", input, direct, indirect)
             .with(Launcher.environment())
             .with("RAFTCTL", Launcher.PATH)
-            .with("RAFTCTL_ENDPOINTS", store.endpoint())
+            .with("RAFTCTL_ENDPOINTS", store.address().toString())
             .with("XDG_STATE_HOME", folder.resolve("state").toString())
             .run();
 

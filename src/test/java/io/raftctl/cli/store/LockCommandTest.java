@@ -205,7 +205,7 @@ class LockCommandTest {
   /// A node that is cut off from the others reports no changes.
   @Test
   void lossIsNoticedWithoutAWatch() throws Exception {
-    String address = "http://" + store.endpoint();
+    String address = "http://" + store.address();
     CountDownLatch watching = new CountDownLatch(1);
     try (HttpClient http = HttpClient.newHttpClient();
         ScriptedNode node =
@@ -284,7 +284,7 @@ class LockCommandTest {
   /// command ends a little later, when the client knows the answer.
   @Test
   void lossIsReportedEvenIfALateAnswerRenewsTheLease() throws Exception {
-    String address = "http://" + store.endpoint();
+    String address = "http://" + store.address();
     String script =
         "trap 'touch m-lost; sleep 0.2; exit 7' TERM; touch m; while :; do sleep 0.05; done";
     try (HttpClient http = HttpClient.newHttpClient();

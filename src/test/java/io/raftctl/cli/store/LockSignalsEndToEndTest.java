@@ -61,7 +61,7 @@ class LockSignalsEndToEndTest {
     lock =
         Order.of(folder, Launcher.PATH, "lock", name(), "--ttl", ttl, "--", "sh", "-c", SCRIPT)
             .with(Launcher.environment())
-            .with("RAFTCTL_ENDPOINTS", store.endpoint())
+            .with("RAFTCTL_ENDPOINTS", store.address().toString())
             .start(folder.resolve("out"), folder.resolve("err"));
     Await.until("the command runs", () -> Files.exists(folder.resolve("pids")));
     command = List.of(Files.readString(folder.resolve("pids")).strip().split(" "));
