@@ -1552,8 +1552,9 @@ function _picocli_raftctl_elect() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--observe'"
-  local arg_opts="'-o' '--output' '--value' '--ttl' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
   local FORMAT_option_args=("text" "json") # --output values
+  local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -1568,6 +1569,11 @@ function _picocli_raftctl_elect() {
       ;;
     '--ttl')
       return
+      ;;
+    '--on-lost')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${ACTION_option_args[@]}" ) )
+      return $?
       ;;
     '-e'|'--endpoints')
       return

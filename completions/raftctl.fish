@@ -264,6 +264,7 @@ complete -c raftctl -n '__raftctl_runs elect' -s o -l output -x -a 'text json' -
 complete -c raftctl -n '__raftctl_runs elect' -l observe -d 'Print the leader, or run the command, now and after each election.'
 complete -c raftctl -n '__raftctl_runs elect' -l value -x -d 'The text that observers see (default: the process id).'
 complete -c raftctl -n '__raftctl_runs elect' -l ttl -x -d 'Elect another leader after this time if a host dies (default: 10s).'
+complete -c raftctl -n '__raftctl_runs elect' -l on-lost -x -a 'kill signal:TERM ignore' -d 'What to do with the command if the election is lost: kill, signal:NAME or ignore (default: kill).'
 complete -c raftctl -n '__raftctl_runs elect' -s e -l endpoints -x -d 'Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).'
 complete -c raftctl -n '__raftctl_runs elect' -l timeout -x -d 'Time limit of each request (default: 5s).'
 complete -c raftctl -n '__raftctl_runs elect' -l tls-ca -r -F -d 'Use TLS, and trust these authorities.'

@@ -9,11 +9,14 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.TokenList;
+import io.raftctl.client.store.Candidate;
+import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.observation.Observation;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.Tokens;
+import io.raftctl.statemachine.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ReleasedJar;
@@ -25,12 +28,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/// Nodes of release 0.1.0 are upgraded one by one, while clients write. At the same time, each one
-/// takes the first step from plain text to TLS.
+/// Nodes of an earlier release are upgraded one by one, while clients write. At the same time, each
+/// one takes the first step from plain text to TLS.
 @LongRun
 @Timeout(900)
 class UpgradeEndToEndTest {
@@ -47,8 +51,8 @@ class UpgradeEndToEndTest {
   private Path certificates;
   private LocalCluster cluster;
 
-  private void start() throws Exception {
-    released = ReleasedJar.get();
+  private void start(ReleasedJar release) throws Exception {
+    released = release.build();
     certificates = folder.resolve("certs");
     CertificateAuthority.create(certificates)
         .issue("node", new CertifiedName(ALL, List.of(), HOSTS, Set.of()), Duration.ofDays(1));
@@ -86,12 +90,18 @@ class UpgradeEndToEndTest {
     }
   }
 
-  @Test
-  void clusterIsUpgradedNodeByNodeUnderWrites() throws Exception {
-    start();
+  @ParameterizedTest
+  @EnumSource(ReleasedJar.class)
+  void clusterIsUpgradedNodeByNodeUnderWrites(ReleasedJar release) throws Exception {
+    start(release);
     Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
     ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
     assertThat(client.submit("put old value")).isInstanceOf(Outcome.Done.class);
+    StoreClient store = new StoreClient(client);
+    Candidate holder =
+        release == ReleasedJar.RELEASE_0_1
+            ? null
+            : new Candidate("job", Bytes.EMPTY, Duration.ofMinutes(1), store);
     try (StreamClient _ = counted.start(endpoints, WAIT)) {
       awaitWrites();
       for (NodeProcess node : cluster.nodes()) {
@@ -99,7 +109,7 @@ class UpgradeEndToEndTest {
         upgraded.add(node.id());
         cluster.start(node);
         awaitWrites();
-        if (upgraded.size() < cluster.nodes().size()) {
+        if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
           ClusterClient hasty =
               new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
           assertThatThrownBy(() -> hasty.createToken(TOKEN, READER))
@@ -113,6 +123,11 @@ class UpgradeEndToEndTest {
     assertThat(view.converged(cluster.ids())).isTrue();
     counted.requireAcknowledged(cluster.nodes(), client);
     assertThat(client.read("get old").reply()).isEqualTo("value");
+    if (holder != null) {
+      try (holder) {
+        assertThat(holder.awaitVictory(WAIT)).as("the lock has its key and its lease").isTrue();
+      }
+    }
 
     // The cluster writes new formats now.
     assertThat(client.createToken(TOKEN, READER).tokens()).hasSize(1);
