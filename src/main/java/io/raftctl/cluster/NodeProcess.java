@@ -69,6 +69,7 @@ public final class NodeProcess {
           "RAFTCTL_TLS_CA",
           "RAFTCTL_TLS_CERT",
           "RAFTCTL_TLS_KEY",
+          "RAFTCTL_TLS_MIN_VERSION",
           "RAFTCTL_TLS_MODE");
 
   /// The state of the process.

@@ -83,7 +83,7 @@ class UsageTest {
         "member add 4=a:1 4=b:1 | 'member add' names a node twice; name each id once",
         "member replace 2 4=x  | 'x' is not an address, such as 127.0.0.1:8080; see",
         "explain node          | explain node needs the id of a node",
-        "elect e --observe --ttl 5s | --observe does not take --value or --ttl",
+        "elect e --observe --ttl 5s | --observe does not take --value, --ttl or --on-lost",
         "completion tcsh       | completion: unknown shell 'tcsh'; use bash, zsh or fish",
         "node --id a/b         | --id: 'a/b' is not a node id",
         "node --listen x       | --listen: 'x' is not an address",

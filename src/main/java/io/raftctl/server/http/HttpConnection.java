@@ -119,7 +119,9 @@ final class HttpConnection extends ChannelDuplexHandler {
       if (step == Step.DISCARDING) {
         discard(ctx, message);
       } else if (((HttpObject) message).decoderResult().isFailure()) {
-        refuse(ctx, Routes.Refusal.MALFORMED, false);
+        // Netty refuses some encodings by itself.
+        boolean encoded = message instanceof HttpRequest request && isEncoded(request);
+        refuse(ctx, encoded ? Routes.Refusal.ENCODED : Routes.Refusal.MALFORMED, false);
       } else if (message instanceof HttpRequest request) {
         begin(ctx, request);
       } else if (message instanceof HttpContent content) {

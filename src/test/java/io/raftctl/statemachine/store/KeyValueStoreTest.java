@@ -440,9 +440,9 @@ class KeyValueStoreTest {
       assertThatThrownBy(() -> store.read(new ByteArrayInputStream(shorter)))
           .isInstanceOf(IOException.class);
     }
-    bytes[0] = 3;
+    bytes[0] = 4;
     assertThatThrownBy(() -> store.read(new ByteArrayInputStream(bytes)))
-        .hasMessageContaining("version 3");
+        .hasMessageContaining("version 4");
   }
 
   /// The effect of a command depends only on the commands before it, and not on settings of the
