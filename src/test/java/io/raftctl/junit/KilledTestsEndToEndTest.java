@@ -19,6 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.TestAbortedException;
 
 /// Uses the extension in a process that is killed. It runs on a Java from 17 to 24 if this machine
@@ -88,7 +89,11 @@ class KilledTestsEndToEndTest {
   @Test
   void nodesEndWithTheTestsAndTheirDataIsDeletedLater() throws Exception {
     compile(
-        String.join(File.pathSeparator, place(Extension.class), place(TestAbortedException.class)));
+        String.join(
+            File.pathSeparator,
+            place(Extension.class),
+            place(AnnotationSupport.class),
+            place(TestAbortedException.class)));
     String classes = String.join(File.pathSeparator, folder.toString(), place(Extension.class));
     Path out = folder.resolve("out");
     Process tests =
