@@ -88,8 +88,11 @@ final class Reads {
         && state.clock - confirmed.milliTicks() < lasts;
   }
 
+  /// In a restored cluster, reads also wait for the entry that raises the revision.
   private boolean knowsCommitted(Role.Leader leader) {
-    return state.commitIndex >= leader.firstIndex;
+    RaftConfig.Restored restored = state.config.restored();
+    return state.commitIndex >= leader.firstIndex
+        && (restored == null || state.commitIndex >= restored.entryIndex());
   }
 
   /// Begins a round of heartbeats for the waiting reads. If a round is in progress, they wait for

@@ -88,7 +88,7 @@ final class StoredNode {
   private static RaftConfig raft(NodeSettings settings, DataDirectory.Identity identity) {
     RaftConfig config = settings.raft(identity.incarnation());
     RestoreOptions changes = identity.origin().options();
-    if (changes.equals(RestoreOptions.NONE)) {
+    if (identity.origin().equals(DataDirectory.Origin.NONE)) {
       return config;
     }
     long revision = changes.raisesRevision() ? revisionAt(Instant.now()) : 0;

@@ -79,10 +79,10 @@ public interface StateMachine {
   /// the requests that need them. Called again later, it has no effect.
   default void beginRevisions() {}
 
-  /// Skips the revisions that a lost cluster may have used after it had this state.
+  /// Continues the state of a lost cluster, which may have gone on after it had this state.
   ///
-  /// @param revision the revision to continue with, if it is above the current one
-  default void raiseRevision(long revision) {}
+  /// @param revision the revision to continue with; 0 to keep the current one
+  default void beginRestored(long revision) {}
 
   /// Prepares for the next command. This time does not count as time of the command.
   default void ready() {}

@@ -70,7 +70,7 @@ public final class DataDirectory {
   ///
   /// @param lastIndex their last entry
   public record Origin(long lastIndex, RestoreOptions options) {
-    /// The directory began empty, or with data that need no changes.
+    /// The directory began empty.
     public static final Origin NONE = new Origin(0, RestoreOptions.NONE);
   }
 
@@ -357,15 +357,14 @@ public final class DataDirectory {
     }
     byte[] nodeBytes = node.value().getBytes(StandardCharsets.UTF_8);
     RestoreOptions options = origin.options();
-    boolean hasChanges = !options.equals(RestoreOptions.NONE);
     return ControlBlock.seal(
-        ControlBlock.begin(MAGIC, hasChanges ? RESTORED_VERSION : VERSION)
+        ControlBlock.begin(MAGIC, origin.equals(Origin.NONE) ? VERSION : RESTORED_VERSION)
             .putInt(clusterBytes.length)
             .put(clusterBytes)
             .putInt(nodeBytes.length)
             .put(nodeBytes)
             .putLong(incarnation)
-            .putLong(hasChanges ? origin.lastIndex() : 0)
+            .putLong(origin.lastIndex())
             .put((byte) (options.raisesRevision() ? 1 : 0))
             .put((byte) (options.dropsTokens() ? 1 : 0)));
   }

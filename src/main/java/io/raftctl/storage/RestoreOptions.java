@@ -6,6 +6,6 @@ package io.raftctl.storage;
 /// @param raisesRevision whether the store skips the revisions that the lost cluster may have used
 /// @param dropsTokens whether all access tokens are revoked
 public record RestoreOptions(boolean raisesRevision, boolean dropsTokens) {
-  /// No changes.
+  /// Keeps the revision and the tokens.
   public static final RestoreOptions NONE = new RestoreOptions(false, false);
 }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// The directories of the members are made separately, at different times. So they all hold the
 /// unchanged data of the lost cluster, and the first leader writes the changes into the log, before
 /// it takes any command ([io.raftctl.raft.RaftConfig.Restored]). All members then have the same
-/// state, even if their clocks or the options of their restores differ.
+/// state, even if their clocks or the options of their restores differ. The entry also gives each
+/// lease its whole time again.
 ///
 /// ```
 /// int formats ([FormatVersion#RELEASE_0_3])  long revision  byte dropsTokens

@@ -27,6 +27,7 @@ import io.raftctl.transport.grpc.NodeRefusal;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -340,6 +341,8 @@ final class LeaderCalls {
         } else {
           client.onError(refusal);
         }
+      } catch (RejectedExecutionException closed) {
+        // The node is stopping, and has closed the connection of the client too.
       }
     }
   }

@@ -161,11 +161,9 @@ public final class SessionMachine {
 
   /// Applies the entry with which a restored cluster begins.
   ///
-  /// @param revision as in [StateMachine#raiseRevision]; 0 to keep the revision
+  /// @param revision as in [StateMachine#beginRestored]
   public void beginRestored(LogPosition at, long revision, boolean dropsTokens) {
-    if (revision > 0) {
-      machine.raiseRevision(revision);
-    }
+    machine.beginRestored(revision);
     use(new TokenTable(at.index(), (dropsTokens ? TokenTable.EMPTY : tokens).byId()));
   }
 

@@ -188,8 +188,9 @@ public final class KeyValueStore implements StateMachine {
   }
 
   @Override
-  public void raiseRevision(long revision) {
-    replace(space.raisedTo(revision));
+  public void beginRestored(long revision) {
+    KeySpace renewed = space.withRenewedLeases();
+    replace(revision == 0 ? renewed : renewed.raisedTo(revision));
   }
 
   @Override

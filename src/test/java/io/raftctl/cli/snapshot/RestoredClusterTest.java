@@ -7,11 +7,18 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.client.ClientSession;
+import io.raftctl.client.ClusterClient;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.store.Leases;
+import io.raftctl.client.store.StoreClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
+import io.raftctl.statemachine.store.keyspace.Request;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.Address;
@@ -33,10 +40,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// New clusters from the backup of a lost one, and from a directory that lacks its last entries.
 class RestoredClusterTest {
+  private static final long LEASE = 7;
+
   @TempDir private static Path lost;
   private static String token;
   private static long backedUp;
@@ -58,6 +68,9 @@ class RestoredClusterTest {
           done(store.shell(), "token", "create", "--role", "write", "--name", "deploy")
               .out()
               .strip();
+      StoreClient client = client(store);
+      client.write(new Request.LeaseGrant(LEASE, 6000));
+      client.write(new Request.LeaseTimes(List.of(new Request.RemainingTime(LEASE, 3000))));
       done(store.shell(), "snapshot", "save", "backup");
     }
     try (Stream<Path> files = Files.walk(lost.resolve("data"))) {
@@ -70,6 +83,12 @@ class RestoredClusterTest {
       reached = put(store, "lost too");
       done(store.shell(), "token", "revoke", tokenId());
     }
+  }
+
+  private static StoreClient client(OneNodeStore store) throws ClusterException {
+    Endpoints endpoints = Endpoints.parse(store.address().toString(), "the test");
+    return new StoreClient(
+        new ClusterClient(endpoints, Duration.ofSeconds(30), new ClientSession()));
   }
 
   private static String tokenId() {
@@ -132,6 +151,15 @@ class RestoredClusterTest {
     }
     try (OneNodeStore store = restored(way, "again")) {
       assertThat(put(store, "again")).isGreaterThan(first + 1);
+    }
+  }
+
+  /// The backup has a shortened time, and the lost cluster may have renewed the lease afterwards.
+  @ParameterizedTest
+  @CsvSource({"RESTORE, --drop-tokens", "RESTORE, --keep-revision", "RECOVER, --keep-revision"})
+  void leaseGetsItsWholeTimeAgain(Way way, String option) throws Exception {
+    try (OneNodeStore store = restored(way, "new", option)) {
+      assertThat(new Leases(client(store)).find(LEASE).left()).isGreaterThan(5000);
     }
   }
 

@@ -68,14 +68,9 @@ class RestoreTest {
 
   /// Release 0.2.0 knows only version 2, and would start without raising the revision.
   @Test
-  void identityHasANewVersionOnlyIfTheRestoreChangesSomething() throws IOException {
+  void restoredIdentityHasANewVersion() throws IOException {
     restore("new", snapshot());
     assertThat(ByteBuffer.wrap(target.contents("identity")).getInt(4)).isEqualTo(3);
-
-    SimulatedDisk plain = new SimulatedDisk("plain", new SplittableRandom(1));
-    Restore.into(
-        plain, "new", NODE, 7, RestoreOptions.NONE, new ByteArrayInputStream(snapshot()), "-");
-    assertThat(ByteBuffer.wrap(plain.contents("identity")).getInt(4)).isEqualTo(2);
   }
 
   private void assertUnfinished() {

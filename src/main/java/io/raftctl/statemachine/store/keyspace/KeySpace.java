@@ -98,6 +98,17 @@ public final class KeySpace {
         next, compacted, pairs, leases, length, history.skippedTo(next, pairs), unrecorded);
   }
 
+  /// The same keys, with the whole time for each lease. A restore may have lost renewals.
+  public KeySpace withRenewedLeases() {
+    TreePMap<Long, Lease> renewed = leases;
+    for (Lease lease : leases.values()) {
+      if (lease.remainingSeconds() < lease.ttlSeconds()) {
+        renewed = renewed.plus(lease.id(), lease.withRemaining(lease.ttlSeconds()));
+      }
+    }
+    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded);
+  }
+
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
   public boolean hasRevisions() {
     return revision > 0;
