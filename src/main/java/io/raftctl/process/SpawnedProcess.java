@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,7 @@ final class SpawnedProcess extends Process {
   private final InputStream out;
   private final InputStream err;
   private final CountDownLatch ended = new CountDownLatch(1);
+  private final CompletableFuture<Process> exit = new CompletableFuture<>();
   private volatile int exitCode;
 
   /// @param err its reader closes it, at the end of the stream
@@ -52,6 +54,12 @@ final class SpawnedProcess extends Process {
       exitCode = signal == 0 ? status >> 8 : 128 + signal; // As in a shell.
     }
     ended.countDown();
+    exit.complete(this);
+  }
+
+  @Override
+  public CompletableFuture<Process> onExit() {
+    return exit.copy();
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,11 @@ public final class CommandRun {
   private final CommandMark mark = new CommandMark();
   private final AtExit atExit = new AtExit("end-command", this::end);
   private volatile @Nullable Process process;
+
+  // The fields below are guarded by this object.
+
+  /// Not null while the command runs.
+  private @Nullable GroupSignal groupSignal;
 
   /// Whether [#end] was called. The command does not start afterwards.
   private boolean ended;
@@ -96,12 +102,13 @@ public final class CommandRun {
     }
     console.out().flush(); // So that its output comes after ours.
     try {
+      groupSignal = new GroupSignal();
       Process started =
           new UserProgram(words, mark.addedTo(variables), console.directory()).start(input);
       process = started;
       return started;
     } catch (IOException e) {
-      atExit.unset();
+      release();
       ClusterException failure =
           ClusterException.local(
               "cannot run '%s': %s".formatted(words.getFirst(), e.getMessage()),
@@ -125,13 +132,23 @@ public final class CommandRun {
     return mark.text();
   }
 
-  /// Waits for the started command, and returns its exit code. If [#end] was called, it also waits
-  /// for the processes that the command has started.
+  /// Waits for the started command, and returns its exit code. After a signal, it also waits for
+  /// the processes that the command has started.
   public int awaitEnd() throws InterruptedException {
     int code = Objects.requireNonNull(process).waitFor();
-    synchronized (this) { // A call of `end` holds this monitor until it is over.
-      atExit.unset();
-      return code;
+    release();
+    return code;
+  }
+
+  /// Ends the run. It waits for a call of [#end], which holds the monitor until it is over.
+  private synchronized void release() {
+    if (groupSignal != null && groupSignal.finish()) {
+      end(); // The signal has ended the command before this process has noticed it.
+    }
+    atExit.unset();
+    if (groupSignal != null) {
+      groupSignal.close();
+      groupSignal = null;
     }
   }
 
@@ -149,14 +166,16 @@ public final class CommandRun {
   /// still run after [#END_SECONDS_MAX] seconds. A second call only waits for the end of the first.
   ///
   /// A shell does not pass the signal on to the program that it runs: it ends at once, or with a
-  /// trap after that program. So that program gets the signal, too.
+  /// trap after that program. So that program gets the signal, too. Processes that have got a
+  /// signal together with this one get no second one.
   public synchronized void end() {
     if (ended) {
       return;
     }
     ended = true;
     List<ProcessHandle> all = processes();
-    all.forEach(ProcessHandle::destroy);
+    Predicate<ProcessHandle> signalled = groupSignal == null ? _ -> false : groupSignal.receivers();
+    all.stream().filter(signalled.negate()).forEach(ProcessHandle::destroy);
     CompletableFuture<?>[] ends =
         all.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new);
     try {

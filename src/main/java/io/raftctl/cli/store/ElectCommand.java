@@ -96,10 +96,13 @@ public final class ElectCommand implements Subcommand {
       return observe(words, store, report);
     }
     OptionalInt code = OptionalInt.empty();
-    boolean wasCandidate = false;
+    Candidate last = null;
     while (code.isEmpty()) {
       try (Candidacy candidacy = new Candidacy(candidate(store))) {
-        wasCandidate = true;
+        if (last != null) {
+          last.revokeIfLost();
+        }
+        last = candidacy.candidate();
         candidacy.candidate().awaitVictory(null);
         code = lead(words, candidacy, report);
       } catch (ClusterException e) {
@@ -108,7 +111,7 @@ public final class ElectCommand implements Subcommand {
                 || e.problem().code() == ErrorCode.INDETERMINATE;
         // Before the first candidacy, the addresses may be wrong. Later they are known to be right,
         // and the cluster may answer again.
-        if (!wasCandidate || !isTemporary) {
+        if (last == null || !isTemporary) {
           throw e;
         }
         Thread.sleep(PAUSE_MILLIS);
@@ -164,6 +167,10 @@ public final class ElectCommand implements Subcommand {
         changed = !feed.take().events().isEmpty();
       }
     } catch (ClusterException e) {
+      if (e.problem().code() == ErrorCode.UNAVAILABLE) {
+        throw ClusterException.unavailable(
+            e.problem().message(), "try again; a longer --timeout outlasts longer outages");
+      }
       if (e.problem().code() != ErrorCode.NEGATIVE) { // Compacted changes do not matter here.
         throw e;
       }

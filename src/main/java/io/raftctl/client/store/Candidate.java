@@ -179,9 +179,10 @@ public final class Candidate implements AutoCloseable {
         firstRead.countDown();
         awaitDeletion(older.key(), now.revision() + 1);
       } catch (ClusterException e) {
-        boolean passes =
-            e.problem().code() == ErrorCode.UNAVAILABLE // Retried until the lease ends.
-                || e.problem().code() == ErrorCode.NEGATIVE; // Compacted, so look again.
+        if (e.problem().code() == ErrorCode.NEGATIVE) {
+          continue; // The watch has met a compaction or a restore, so look again.
+        }
+        boolean passes = e.problem().code() == ErrorCode.UNAVAILABLE; // Until the lease ends.
         if (!passes || isLost() || Thread.currentThread().isInterrupted()) {
           return e;
         }
@@ -219,6 +220,14 @@ public final class Candidate implements AutoCloseable {
   /// Stops renewing the lease. The key is deleted when the lease ends, as if this process had died.
   public void abandon() {
     keeper.close();
+  }
+
+  /// Ends the lease of a closed candidate if it was lost. After an outage the key may still exist,
+  /// and would make all others wait for its whole time.
+  public void revokeIfLost() {
+    if (isLost()) {
+      leases.revokeUnused(lease);
+    }
   }
 
   /// Deletes the key. If that fails, it is deleted when the lease ends.

@@ -238,6 +238,52 @@ class LockCommandTest {
     }
   }
 
+  /// After a restore, a waiting host learns at the same time that its watch is compacted and that
+  /// its lease is gone.
+  @Test
+  void hostStandsAgainIfItsWatchIsCompactedAfterItsLeaseHasEnded() throws Exception {
+    String address = "http://" + store.address();
+    String leader = putKeyOfACandidate("s");
+    CountDownLatch watching = new CountDownLatch(1);
+    CompletableFuture<Void> lost = new CompletableFuture<>();
+    try (HttpClient http = HttpClient.newHttpClient();
+        ScriptedNode node =
+            ScriptedNode.start(
+                request -> {
+                  if (request.target().endsWith("/watch") && watching.getCount() > 0) {
+                    watching.countDown();
+                    lost.join();
+                    return new Reply.Json(
+                        200, "{\"result\":{\"canceled\":true,\"compact_revision\":\"9999\"}}\n");
+                  }
+                  if (request.target().endsWith("/keepalive") && !lost.isDone()) {
+                    return new Reply.Close();
+                  }
+                  return forward(http, address, request);
+                })) {
+      String[] words = {
+        "s",
+        "-e",
+        node.endpoint().toString(),
+        "--ttl",
+        "2s",
+        "--timeout",
+        "10s",
+        "--",
+        "sh",
+        "-c",
+        "exit 8"
+      };
+      CompletableFuture<End> run = start(() -> run(ElectCommand::new, words));
+      watching.await();
+      Await.until("the lease has ended", () -> keys("s/").equals(List.of(leader)));
+      store.shell.run("del", leader);
+      lost.complete(null);
+
+      assertThat(run.get()).isEqualTo(new End(8, ""));
+    }
+  }
+
   /// A leader of etcd's clients may announce another value with its own lease.
   @Test
   void newValueAndCompactionDoNotEndTheLock() throws Exception {
@@ -261,12 +307,26 @@ class LockCommandTest {
     String name = "q" + action.length();
     String script = "[ ! -e NAME ] || exit 9; touch NAME; exec sleep 600".replace("NAME", name);
     CompletableFuture<End> run =
-        start(() -> run(ElectCommand::new, name, "--on-lost", action, "--", "sh", "-c", script));
+        start(
+            () ->
+                run(
+                    ElectCommand::new,
+                    name,
+                    "--ttl",
+                    "1h",
+                    "--on-lost",
+                    action,
+                    "--",
+                    "sh",
+                    "-c",
+                    script));
     awaitFile(name);
+    String lease = keys(name + "/").getFirst().substring(name.length() + 1);
     store.shell.run("del", name + "/", "--prefix");
 
     assertThat(run.get())
         .isEqualTo(new End(9, "raftctl: this host no longer leads '" + name + "'\n"));
+    assertThat(store.shell.run("lease", "ls").out()).as("the lost lease").doesNotContain(lease);
   }
 
   @Test

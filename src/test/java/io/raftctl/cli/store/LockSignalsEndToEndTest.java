@@ -58,8 +58,12 @@ class LockSignalsEndToEndTest {
   }
 
   private void lock(String ttl) throws Exception {
+    start(Launcher.PATH, "lock", name(), "--ttl", ttl, "--", "sh", "-c", SCRIPT);
+  }
+
+  private void start(String... words) throws Exception {
     lock =
-        Order.of(folder, Launcher.PATH, "lock", name(), "--ttl", ttl, "--", "sh", "-c", SCRIPT)
+        Order.of(folder, words)
             .with(Launcher.environment())
             .with("RAFTCTL_ENDPOINTS", store.address().toString())
             .start(folder.resolve("out"), folder.resolve("err"));
@@ -113,6 +117,40 @@ class LockSignalsEndToEndTest {
     assertThat(states(command.stream())).isEqualTo("ZZ");
     assertThat(isHeld()).isFalse();
     assertThat(folder.resolve("err")).isEmptyFile();
+  }
+
+  /// The cleanup waits for a child, which a second signal would end. The process in the background
+  /// ignores SIGINT, so raftctl has to end it.
+  @ParameterizedTest
+  @ValueSource(strings = {"TERM", "INT"})
+  void signalToTheWholeGroupIsNotRepeated(String signal) throws Exception {
+    String script =
+        """
+        trap 'sleep 1 && touch clean; exit' INT TERM
+        sh -c 'trap "touch asked; exit" TERM; echo $PPID $$ >started; mv started pids
+          while :; do sleep 0.05; done' &
+        wait
+        """;
+    start("setsid", Launcher.PATH, "lock", name(), "--", "sh", "-c", script);
+    Order.of(folder, "sh", "-c", "kill -s " + signal + " -- -" + lock.pid()).run().assertExit(0);
+
+    assertThat(lock.waitFor()).isEqualTo(signal.equals("INT") ? 130 : 143);
+    assertThat(folder.resolve("clean")).exists();
+    assertThat(folder.resolve("asked")).exists();
+    assertThat(isHeld()).isFalse();
+  }
+
+  /// The signal ends the outer shell at once, often before raftctl has noticed the signal.
+  @Test
+  void lockOutlastsTheCleanupOfAChild() throws Exception {
+    String child =
+        "trap 'sleep 1; touch clean; exit' TERM; echo $$ >started; mv started pids; sleep 600 &"
+            + " wait";
+    start("setsid", Launcher.PATH, "lock", name(), "--", "sh", "-c", "sh -c \"$0\"; true", child);
+    Order.of(folder, "sh", "-c", "kill -s TERM -- -" + lock.pid()).run().assertExit(0);
+
+    Await.until("the lock is free", () -> !isHeld());
+    assertThat(folder.resolve("clean")).exists();
   }
 
   /// 40 is a real-time signal, which Java cannot catch.

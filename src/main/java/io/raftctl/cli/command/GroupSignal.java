@@ -1,0 +1,97 @@
+package io.raftctl.cli.command;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.raftctl.process.UserProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Finds out whether the signal that ends this process has also reached its command.
+///
+/// Ctrl-C, timeout(1) and systemd signal the whole process group. A second signal would then break
+/// off the command's cleanup. Java does not learn who else got a signal, so an idle shell in the
+/// same group shows it: the signal ends that shell.
+final class GroupSignal implements AutoCloseable {
+  /// Only SIGINT, SIGTERM and SIGHUP end the shell, or the end of its input.
+  private static final List<String> IDLE =
+      List.of(
+          "/bin/sh",
+          "-c",
+          "trap '' QUIT USR1 USR2 ALRM TSTP TTIN TTOU; read -r _",
+          "raftctl-signals");
+
+  /// The sender may signal the processes one after the other.
+  private static final Duration DELAY_MAX = Duration.ofMillis(100);
+
+  /// An older signal is not the one that ends this process.
+  private static final Duration AGE_MAX = Duration.ofSeconds(2);
+
+  /// The exit code after a signal is this plus the number of the signal.
+  private static final int SIGNALLED = 128;
+
+  private final Process shell;
+  private final CompletableFuture<Long> endNanos;
+
+  GroupSignal() throws IOException {
+    shell = new UserProgram(IDLE, Map.of(), Path.of("")).startWithPipes();
+    shell.getErrorStream().close();
+    endNanos = shell.onExit().thenApply(_ -> System.nanoTime());
+  }
+
+  /// Tells which processes have just got a signal and do not ignore it. None has if the signal was
+  /// for this process alone, or if the system is not Linux.
+  Predicate<ProcessHandle> receivers() {
+    if (!hasJustArrived()) {
+      return _ -> false;
+    }
+    long bit = 1L << (shell.exitValue() - SIGNALLED - 1);
+    String group = field(ProcessHandle.current(), "NSpgid:");
+    return process ->
+        !group.isEmpty()
+            && field(process, "NSpgid:").equals(group)
+            && (Long.parseUnsignedLong("0" + field(process, "SigIgn:"), 16) & bit) == 0;
+  }
+
+  /// Stops waiting for a signal, and returns whether the group has just got one.
+  boolean finish() {
+    try {
+      shell.getOutputStream().close();
+    } catch (IOException e) {
+      // The shell has ended.
+    }
+    return hasJustArrived();
+  }
+
+  private boolean hasJustArrived() {
+    Long end =
+        endNanos.copy().completeOnTimeout(null, DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    return end != null
+        && System.nanoTime() - end < AGE_MAX.toNanos()
+        && shell.exitValue() > SIGNALLED;
+  }
+
+  /// A value of `/proc/PID/status`; empty if it is unknown.
+  private static String field(ProcessHandle process, String name) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"), ISO_8859_1).stream()
+          .filter(line -> line.startsWith(name))
+          .map(line -> line.substring(name.length()).strip())
+          .findFirst()
+          .orElse("");
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  @Override
+  public void close() {
+    shell.destroyForcibly();
+  }
+}
