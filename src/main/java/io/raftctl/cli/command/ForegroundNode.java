@@ -15,11 +15,14 @@ import io.raftctl.statemachine.exec.ExecSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs in this process, until a signal stops it or it stops itself.
 public final class ForegroundNode {
+  private static final long LAST_REPLIES_MILLIS = 1000;
+
   private final NodeSettings settings;
   private final Report report;
   private final NodeServer server;
@@ -78,6 +81,8 @@ public final class ForegroundNode {
   /// @param advice what to do if the cluster does not accept the node and gives no hint
   public ExitCode awaitFailure(String advice) {
     CompletableFuture.anyOf(server.halted(), server.expelled()).join();
+    // The reply to the removal of this node may still be under way, so a removed node ends later.
+    server.halted().copy().completeOnTimeout("", LAST_REPLIES_MILLIS, TimeUnit.MILLISECONDS).join();
     server.close();
     if (server.expelled().isDone()) {
       return report.fail(refusal(settings.id(), server.expelled().join(), advice));
