@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
   <name>raftctl-parent</name>
   <description>A durable Raft cluster to run, script, break and see</description>
-  <!-- docs/building.md tells how to build, and why the build is as it is. -->
+  <!-- docs/develop/building.md tells how to build, and why the build is as it is. -->
 
   <modules>
     <!-- A cluster for JUnit tests. -->

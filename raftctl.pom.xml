@@ -14,7 +14,7 @@
   <artifactId>raftctl</artifactId>
   <name>raftctl</name>
   <description>A durable Raft cluster to run, script, break and see</description>
-  <!-- docs/building.md tells how to build, and why the build is as it is. -->
+  <!-- docs/develop/building.md tells how to build, and why the build is as it is. -->
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -603,7 +603,7 @@
       </properties>
     </profile>
 
-    <!-- Adds known bugs one after the other, and runs the tests that must notice them (docs/mutants.md). -->
+    <!-- Adds known bugs one after the other, and runs the tests that must notice them (docs/develop/mutants.md). -->
     <profile>
       <id>mutants</id>
       <properties>
@@ -637,7 +637,7 @@
       </build>
     </profile>
 
-    <!-- The packages of a release, in target/dist (docs/building.md). -->
+    <!-- The packages of a release, in target/dist (docs/develop/building.md). -->
     <profile>
       <id>dist</id>
       <build>

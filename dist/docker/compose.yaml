@@ -6,7 +6,7 @@
 #   curl http://localhost:9091/unblock       and connects it again
 #   docker compose -f dist/docker/compose.yaml exec node1 raftctl status
 #
-# On the host, clients' ports are 8081-8083 and operators' ports 9091-9093. docs/docker.md tells more.
+# On the host, clients' ports are 8081-8083 and operators' ports 9091-9093. docs/operate/docker.md tells more.
 #
 #   BASE, IMAGE     the base image, see Dockerfile, and the name of the new image
 #   PUBLISH_ON      the address of the host on which the ports are open (127.0.0.1). Everybody who reaches

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Tests of a client of etcd with a cluster of raftctl (docs/testing.md). First run
+<!-- Tests of a client of etcd with a cluster of raftctl (docs/test/testing.md). First run
      'mvn -DskipTests install' in the clone of raftctl, then 'mvn test' here. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"

@@ -1,10 +1,10 @@
 package io.raftctl.benchmark;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.Problem;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.request.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;

@@ -1,12 +1,12 @@
 package io.raftctl.benchmark;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ProcessIdentity;
-import io.raftctl.observation.Observation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -12,8 +12,8 @@
 /// [io.raftctl.benchmark.CommandTimes] measure any cluster. The other measurements start their own
 /// clusters with [io.raftctl.benchmark.ClusterLauncher].
 ///
-/// The package never prints, and never imports the code of a node. `docs/performance.md` has the
-/// figures.
+/// The package never prints, and never imports the code of a node. `docs/develop/performance.md`
+/// has the figures.
 @NullMarked
 package io.raftctl.benchmark;
 

@@ -2,7 +2,7 @@ package io.raftctl.cli;
 
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Wording;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -43,7 +43,7 @@ final class Help {
     }
     out.println();
     out.println("Every command has --help, and -o json for scripts.");
-    out.println("Pages such as docs/tour.md are installed in share/doc/raftctl.");
+    out.println("Pages such as docs/use/tour.md are installed in share/doc/raftctl.");
     EXIT_CODES.forEach(out::println);
     out.flush();
   }

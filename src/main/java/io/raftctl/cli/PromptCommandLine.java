@@ -7,7 +7,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.repl.CommandLine;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
@@ -8,11 +10,9 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.client.Problem;
 import io.raftctl.process.RawText;
 import io.raftctl.repl.LineRunner;
 import io.raftctl.repl.Nearest;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;

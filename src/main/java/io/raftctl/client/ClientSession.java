@@ -1,6 +1,6 @@
 package io.raftctl.client;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,14 +1,15 @@
 package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.CommandSize;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Members;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.CommandSize;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Members;
-import io.raftctl.request.RequestId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ public final class ClusterClient {
     }
   }
 
-  /// Calls routes of etcd's JSON gateway whose requests may safely arrive twice (docs/etcd.md).
+  /// Calls routes of etcd's JSON gateway whose requests may safely arrive twice (docs/use/etcd.md).
   public interface EtcdReads {
     JsonObject read(String route, JsonObject request) throws ClusterException;
   }
@@ -401,7 +402,8 @@ public final class ClusterClient {
     return new HttpNodeClient(node).log(from, wait, Deadline.after(timeout.plus(wait)));
   }
 
-  /// The last events of all nodes, and then the state of each node, as JSON objects (docs/page.md).
+  /// The last events of all nodes, and then the state of each node, as JSON objects
+  /// (docs/test/page.md).
   public List<JsonObject> events() throws ClusterException {
     Deadline deadline = Deadline.after(timeout);
     Set<Endpoint> failed = new HashSet<>();

@@ -1,6 +1,7 @@
 package io.raftctl.client;
 
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 
 /// A request to a cluster, or an action on one, has failed. The command line reports it and turns
 /// its code into an exit code.

@@ -2,8 +2,9 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
+import io.raftctl.api.Problem;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

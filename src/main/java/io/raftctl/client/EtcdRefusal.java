@@ -1,8 +1,9 @@
 package io.raftctl.client;
 
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 
-/// Translates the errors of etcd's JSON gateway (docs/etcd.md).
+/// Translates the errors of etcd's JSON gateway (docs/use/etcd.md).
 final class EtcdRefusal {
   private EtcdRefusal() {}
 
@@ -15,7 +16,7 @@ final class EtcdRefusal {
     return switch (code) {
       case 3 ->
           new ClusterException(
-              new Problem(ErrorCode.INVALID, message, "docs/etcd.md describes the requests"));
+              new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests"));
       case 4, 14 ->
           message.startsWith("not capable") // A member of an earlier release prevents it.
               ? new ClusterException(new Problem(ErrorCode.NOT_FOUND, message, ""))

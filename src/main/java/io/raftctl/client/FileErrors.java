@@ -1,6 +1,7 @@
 package io.raftctl.client;
 
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
+import io.raftctl.api.Members;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
@@ -13,10 +18,6 @@ import io.raftctl.client.wire.Exchange.Result.Distrusted;
 import io.raftctl.client.wire.Exchange.Result.Lost;
 import io.raftctl.client.wire.Exchange.Result.Unsent;
 import io.raftctl.client.wire.Poll;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Json;
-import io.raftctl.request.Members;
-import io.raftctl.request.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The routes of one node's client port (docs/http.md). Each call sends one request and does not
-/// repeat it. It throws a [RetryableException] if another try may succeed.
+/// The routes of one node's client port (docs/use/http.md). Each call sends one request and does
+/// not repeat it. It throws a [RetryableException] if another try may succeed.
 public final class HttpNodeClient {
   /// The beginning of the answer to a client's request on another port of a node.
   private static final String NO_CLIENT_PORT = "there is no such path; the paths are /";
@@ -64,7 +65,7 @@ public final class HttpNodeClient {
 
   /// Reads the newest state.
   ///
-  /// @param consistency `linearizable` or `lease` (docs/http.md); for `stale` see [#readStale]
+  /// @param consistency `linearizable` or `lease` (docs/use/http.md); for `stale` see [#readStale]
   public Outcome.Done read(String command, String consistency, Deadline deadline)
       throws ClusterException {
     JsonObject request = request(end == null ? deadline : end);
@@ -230,7 +231,7 @@ public final class HttpNodeClient {
     return answer(get(path, deadline), HttpNodeClient::entries);
   }
 
-  /// The events that the nodes have kept, and then the state of each node (docs/page.md).
+  /// The events that the nodes have kept, and then the state of each node (docs/test/page.md).
   List<JsonObject> events(Deadline deadline) throws ClusterException {
     return answer(get("/v1/events?follow=false", deadline), HttpNodeClient::eventsOf);
   }
@@ -249,7 +250,7 @@ public final class HttpNodeClient {
 
   /// Calls a route of a node's port for operators, whose errors are a line of text.
   ///
-  /// @param route the path with its query (docs/http.md); without a query it changes nothing
+  /// @param route the path with its query (docs/use/http.md); without a query it changes nothing
   public JsonObject operate(String route, Deadline deadline) throws ClusterException {
     boolean changes = route.contains("?");
     // The JDK resends a GET by itself when a connection breaks, and a clock would jump twice.
@@ -308,7 +309,7 @@ public final class HttpNodeClient {
     };
   }
 
-  /// Translates an error of a node (docs/http.md). After a first blank, it has the status 200.
+  /// Translates an error of a node (docs/use/http.md). After a first blank, it has the status 200.
   private ClusterException refusal(Answered answer) {
     JsonObject json = Json.object(answer.body());
     String text = json == null ? null : json.getString("code");

@@ -1,12 +1,13 @@
 package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
+import io.raftctl.api.Problem;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.client.wire.Exchange;
 import io.raftctl.client.wire.Poll;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

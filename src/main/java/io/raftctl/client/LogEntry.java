@@ -3,7 +3,7 @@ package io.raftctl.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.request.Json;
+import io.raftctl.api.Json;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,10 @@
 package io.raftctl.client;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterClient.Reached;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

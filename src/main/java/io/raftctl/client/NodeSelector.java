@@ -1,6 +1,7 @@
 package io.raftctl.client;
 
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// The status of one node. A node that did not answer has an id, perhaps an address, and null
 /// elsewhere.
 ///
-/// @param json all fields of the status (docs/http.md), also those that have no method here
+/// @param json all fields of the status (docs/use/http.md), also those that have no method here
 public record NodeView(JsonObject json) {
   public String id() {
     return json.getString("id", "?");

@@ -1,7 +1,8 @@
 package io.raftctl.client;
 
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 
 /// The outcome of a command.
 public sealed interface Outcome {

@@ -1,5 +1,6 @@
 package io.raftctl.client;
 
+import io.raftctl.api.Problem;
 import io.raftctl.client.wire.Endpoint;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.raftctl.client;
 
+import io.raftctl.api.SingleRequest;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.client.wire.Exchange;
-import io.raftctl.request.SingleRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,7 +1,7 @@
 package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.request.Json;
+import io.raftctl.api.Json;
 import org.jspecify.annotations.Nullable;
 
 /// The reply of one node, whose state may be old.

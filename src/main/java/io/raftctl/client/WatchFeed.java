@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
+import io.raftctl.api.SingleRequest;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.client.wire.Exchange.Result.Answered;
 import io.raftctl.client.wire.InterruptibleRead;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Json;
-import io.raftctl.request.SingleRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// The changes of keys from a revision on, in order and each once. None is missing, except
 /// compacted ones if the caller allows that.
 ///
-/// It uses the route `/v3/watch` (docs/etcd.md). If a node fails, the feed continues at another one
-/// with the next revision. One thread uses it.
+/// It uses the route `/v3/watch` (docs/use/etcd.md). If a node fails, the feed continues at another
+/// one with the next revision. One thread uses it.
 ///
 /// The watch asks for progress reports. Nodes send one after each compaction that comes near the
 /// next revision, so a feed of quiet keys can continue too. Nodes of release 0.2 do not.

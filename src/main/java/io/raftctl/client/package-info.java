@@ -17,8 +17,8 @@
 /// [io.raftctl.client.ClusterClient], which follows the most important rule: a command is sent
 /// again under the same request id, so that it is applied once.
 ///
-/// The package imports neither the core nor a node nor a server; their contracts are docs/http.md
-/// and proto/. Only `stream` uses gRPC, protobuf and Netty.
+/// The package imports neither the core nor a node nor a server; their contracts are
+/// docs/use/http.md and proto/. Only `stream` uses gRPC, protobuf and Netty.
 @NullMarked
 package io.raftctl.client;
 

@@ -1,8 +1,8 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.client.Problem;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;

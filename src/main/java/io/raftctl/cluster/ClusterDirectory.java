@@ -1,8 +1,8 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.request.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

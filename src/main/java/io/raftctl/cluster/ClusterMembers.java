@@ -1,10 +1,10 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Members;
+import io.raftctl.api.NewNodeId;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Members;
-import io.raftctl.request.NewNodeId;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.Members;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -7,8 +9,6 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.cluster.observed.Parallel;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.Members;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.raftctl.cluster;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
 import io.raftctl.cluster.observed.NodeProbe;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.request.ErrorCode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

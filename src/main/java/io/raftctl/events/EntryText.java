@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.RequestFormat;
 
 /// The content of an entry in a few words.
 ///

@@ -1,6 +1,6 @@
 package io.raftctl.node;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.TokenChange;

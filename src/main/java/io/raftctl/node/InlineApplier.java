@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
@@ -10,7 +11,6 @@ import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.raft.members.RestoreEntry;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestState;

@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one node between two turns.
 ///
-/// @param role `leader`, `candidate`, `pre-candidate`, `follower` or `learner`
 /// @param leader the leader of `term` as far as this node knows, or null
 /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
 /// @param lastTerm the term of the last entry; 0 for an empty log
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///   not use the newest formats; only a leader knows them
 public record NodeStatus(
     NodeId id,
-    String role,
+    Role role,
     long term,
     @Nullable NodeId leader,
     long commitIndex,
@@ -50,7 +50,7 @@ public record NodeStatus(
   public static NodeStatus starting(NodeId id) {
     return new NodeStatus(
         id,
-        "follower",
+        Role.FOLLOWER,
         0,
         null,
         0,
@@ -74,7 +74,7 @@ public record NodeStatus(
     Raft raft = loop.raft();
     return new NodeStatus(
         raft.id(),
-        raft.role(),
+        Role.of(raft.role()),
         raft.term(),
         raft.leader(),
         raft.commitIndex(),
@@ -91,6 +91,10 @@ public record NodeStatus(
         raft.members(),
         raft.committedMembers(),
         raft.membersWithOldFormats());
+  }
+
+  public boolean leads() {
+    return role == Role.LEADER;
   }
 
   /// The nodes whose removal is committed. They can never be members again.

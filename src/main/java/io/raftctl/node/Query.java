@@ -1,6 +1,6 @@
 package io.raftctl.node;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 
 /// The question of a read.
 @SuppressWarnings("ArrayRecordComponent") // Never compared.

@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
@@ -21,7 +22,6 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.repair.Damage;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;

@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.repair.Damage;
 import java.util.Objects;
@@ -49,10 +50,10 @@ final class StatusNotices {
     if (before.role().equals(now.role()) && before.term() == now.term() && sameLeader) {
       return;
     }
-    if (now.role().equals("candidate")) {
+    if (now.role() == Role.CANDIDATE) {
       counters.elections.increment();
     }
-    if (now.role().endsWith("candidate") && before.role().endsWith("candidate")) {
+    if (now.role().campaigns() && before.role().campaigns()) {
       // Another attempt without a quorum. Only the first one is reported, so that a lone node does
       // not repeat the line forever.
       return;

@@ -1,11 +1,11 @@
 package io.raftctl.repl;
 
+import io.raftctl.api.Convergence;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.NodeProcess;
-import io.raftctl.observation.Convergence;
-import io.raftctl.observation.Observation;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;

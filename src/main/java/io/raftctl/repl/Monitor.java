@@ -1,8 +1,8 @@
 package io.raftctl.repl;
 
+import io.raftctl.api.Observation;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
-import io.raftctl.observation.Observation;
 import java.util.List;
 import java.util.OptionalInt;
 

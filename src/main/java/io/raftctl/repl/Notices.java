@@ -1,6 +1,6 @@
 package io.raftctl.repl;
 
-import io.raftctl.observation.Observation;
+import io.raftctl.api.Observation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.raftctl.repl;
 
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
 import java.util.List;
 import java.util.Optional;
 

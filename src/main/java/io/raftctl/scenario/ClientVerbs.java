@@ -12,7 +12,7 @@ import io.raftctl.simulation.ScriptedWorld;
 import io.raftctl.simulation.ScriptedWorld.Line;
 import io.raftctl.simulation.ScriptedWorld.NodeSummary;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

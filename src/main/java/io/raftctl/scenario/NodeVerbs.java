@@ -1,9 +1,9 @@
 package io.raftctl.scenario;
 
+import io.raftctl.api.Convergence;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.node.Answer;
-import io.raftctl.observation.Convergence;
-import io.raftctl.observation.Observation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.repl.PartitionSides;
@@ -79,7 +79,7 @@ final class NodeVerbs {
         "usage: " + usage,
         usage.contains("NODE")
             ? "NODE is an id, leader or follower, and NODE… may be all"
-            : "docs/scenarios.md describes it");
+            : "docs/test/scenarios.md describes it");
   }
 
   /// `all` skips nodes in the wrong state. A node that is named must be in the right state.

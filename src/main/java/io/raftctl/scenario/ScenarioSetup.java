@@ -1,8 +1,8 @@
 package io.raftctl.scenario;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.simulation.config.WorldConfig;
 import io.raftctl.simulation.config.WorldText;
 import java.util.HashMap;

@@ -158,7 +158,7 @@ public final class SimulatedRunner {
           "no command '" + verb + "' for a simulated cluster",
           verb.equals("block") || verb.equals("unblock")
               ? "cut links with 'partition', and restore them with 'heal'"
-              : Nearest.hint(verb, COMMANDS, "docs/scenarios.md lists the commands"));
+              : Nearest.hint(verb, COMMANDS, "docs/test/scenarios.md lists the commands"));
     }
     return new Result(new ClientVerbs(world, out).run(verb, arguments, at), false);
   }

@@ -7,7 +7,7 @@ import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.AllowedRoutes;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
-import io.raftctl.server.served.AccessControl;
+import io.raftctl.service.AccessControl;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.Caller;
 import io.raftctl.transport.grpc.Channels;

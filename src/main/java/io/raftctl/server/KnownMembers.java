@@ -6,7 +6,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.server.packets.PacketFilter;
-import io.raftctl.server.served.NodeGate;
+import io.raftctl.service.NodeGate;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.grpc.ClusterCheck;
@@ -165,7 +165,7 @@ final class KnownMembers implements ClusterCheck {
       return null;
     }
     GrpcTransport connected = transport;
-    if (status.role().equals("leader") || address == null || connected == null) {
+    if (status.leads() || address == null || connected == null) {
       return new Refusal(
           false, "node " + node + " is not a member; add it with 'raftctl member add'");
     }

@@ -5,14 +5,14 @@ import io.raftctl.server.fault.DiskFaults;
 import io.raftctl.server.fault.ShiftedClock;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The routes `/disk` and `/clock` of the operators' port (docs/http.md). They inject faults into
-/// this node's disk and clock, and answer with the faults that are then in force.
+/// The routes `/disk` and `/clock` of the operators' port (docs/use/http.md). They inject faults
+/// into this node's disk and clock, and answer with the faults that are then in force.
 final class MachineRoutes {
   private static final List<String> DISK = List.of("failSyncAt", "slowSyncMillis", "full", "heal");
   private static final List<String> CLOCK = List.of("jumpMillis", "rate", "heal");

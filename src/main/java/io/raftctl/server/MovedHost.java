@@ -1,8 +1,8 @@
 package io.raftctl.server;
 
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Address;
 import java.util.function.Consumer;
 

@@ -7,7 +7,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.MessageCounts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,7 +68,7 @@ final class NodeMetrics {
         .labelNames("role")
         .callback(
             callback -> {
-              String role = status().role();
+              String role = status().role().text();
               ROLES.forEach(name -> callback.call(name.equals(role) ? 1 : 0, name));
             })
         .register(to);

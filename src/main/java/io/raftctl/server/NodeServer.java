@@ -17,17 +17,17 @@ import io.raftctl.server.live.LiveEvents;
 import io.raftctl.server.live.LocalEvents;
 import io.raftctl.server.packets.PacketFilter;
 import io.raftctl.server.packets.PacketFilterException;
-import io.raftctl.server.served.FaultControl;
-import io.raftctl.server.served.Limits;
-import io.raftctl.server.served.MemberAttributes;
-import io.raftctl.server.served.MembersWatch;
-import io.raftctl.server.served.NodeGate;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.FaultControl;
+import io.raftctl.service.Limits;
+import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.MembersWatch;
+import io.raftctl.service.NodeGate;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -443,7 +443,7 @@ public final class NodeServer implements AutoCloseable {
   /// an election. The leader stops even if no node takes over in time, or if its disk fails
   /// meanwhile. A node that has halted answers no more requests until it is closed.
   private void handOver() {
-    if (!gate.status().role().equals("leader") || knownMembers.members().size() == 1) {
+    if (!gate.status().leads() || knownMembers.members().size() == 1) {
       return;
     }
     CompletableFuture<Answer> over = new CompletableFuture<>();

@@ -4,7 +4,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.server.served.ReservedIds;
+import io.raftctl.service.ReservedIds;
 import io.raftctl.transport.Address;
 import java.nio.file.Path;
 import java.time.Duration;

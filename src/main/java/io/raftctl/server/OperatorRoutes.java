@@ -1,14 +1,14 @@
 package io.raftctl.server;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.LivePage;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.raftctl.server;
 
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
 import java.util.concurrent.CountDownLatch;

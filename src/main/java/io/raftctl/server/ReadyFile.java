@@ -2,7 +2,7 @@ package io.raftctl.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.request.FileReplacement;
+import io.raftctl.api.FileReplacement;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;

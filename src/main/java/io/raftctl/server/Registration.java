@@ -1,13 +1,13 @@
 package io.raftctl.server;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.LinkedHashSet;

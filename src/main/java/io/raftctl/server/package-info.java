@@ -9,8 +9,8 @@
 /// ```
 ///
 /// Read [NodeServer] first, which explains the order of a start, then [NodeSettings]. The package
-/// `server.served` contains everything that a protocol needs to know about the node. With the
-/// built-in store, each `ClientPort` also serves clients of etcd; see the package `server.etcd`.
+/// `service` contains everything that a protocol needs to know about the node. With the built-in
+/// store, each `ClientPort` also serves clients of etcd; see the package `server.etcd`.
 @NullMarked
 package io.raftctl.server;
 

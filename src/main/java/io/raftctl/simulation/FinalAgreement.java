@@ -1,12 +1,12 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;

@@ -1,8 +1,8 @@
 package io.raftctl.simulation;
 
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

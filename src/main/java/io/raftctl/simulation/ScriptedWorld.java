@@ -3,10 +3,10 @@ package io.raftctl.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;

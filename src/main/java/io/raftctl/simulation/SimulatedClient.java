@@ -10,7 +10,7 @@ import io.raftctl.simulation.script.Action.Request;
 import io.raftctl.simulation.time.RandomSources;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.events.Event.Conclusion;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Raft;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
@@ -15,8 +15,8 @@ import io.raftctl.simulation.script.StoreRequest;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
-import io.raftctl.statemachine.store.CommandText;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.CommandText;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.SimulatedNetwork.Packet;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.WorldConfig;

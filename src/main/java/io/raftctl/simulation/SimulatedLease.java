@@ -3,11 +3,11 @@ package io.raftctl.simulation;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Lease;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.util.random.RandomGenerator;
 
 /// A client that holds a lease. It renews the lease up to five times, and then revokes it or lets

@@ -1,5 +1,6 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.HardState;
@@ -11,7 +12,6 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.NodeIncarnation;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.SimulatedNetwork.Packet;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.NodeConfig;

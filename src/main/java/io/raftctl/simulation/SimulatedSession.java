@@ -1,6 +1,6 @@
 package io.raftctl.simulation;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.session.RequestHeader;
 import java.util.TreeSet;
 

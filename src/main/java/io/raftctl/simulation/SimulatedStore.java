@@ -11,7 +11,7 @@ import io.raftctl.node.store.NodeStore;
 import io.raftctl.simulation.config.NodeConfig;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpace;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.raftctl.simulation;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -12,7 +12,7 @@ public final class StorageException extends RuntimeException {
   private static final String ADVICE =
       "; replace this node, unless it is the only one, by one with a new id and an empty data"
           + " directory, because an older copy of its files is not safe; for a single node, see"
-          + " docs/recovery.md";
+          + " docs/operate/recovery.md";
 
   private static final String START = "start the node again";
 

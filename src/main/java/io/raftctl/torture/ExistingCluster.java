@@ -1,9 +1,9 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.torture.nemesis.Repeater;
 
 /// A local cluster that already runs and keeps running. At the end all nodes are started and all

@@ -1,9 +1,9 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.LocalCluster;
-import io.raftctl.observation.Observation;
 import io.raftctl.torture.nemesis.Gate;
 import io.raftctl.torture.nemesis.Nemesis;
 import io.raftctl.torture.nemesis.ProcessNemesis;

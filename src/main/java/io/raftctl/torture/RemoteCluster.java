@@ -1,6 +1,9 @@
 package io.raftctl.torture;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Members;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.client.BlockedLinks;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
@@ -11,9 +14,6 @@ import io.raftctl.client.wire.Endpoint;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.Members;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

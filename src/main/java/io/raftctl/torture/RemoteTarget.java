@@ -1,13 +1,13 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.Convergence;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.cluster.MachineFaultsClient;
-import io.raftctl.observation.Convergence;
-import io.raftctl.observation.Observation;
 import io.raftctl.torture.nemesis.Fault;
 import io.raftctl.torture.nemesis.Gate;
 import io.raftctl.torture.nemesis.Nemesis;

@@ -1,8 +1,8 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.observation.Observation;
 import io.raftctl.torture.nemesis.Nemesis;
 import java.time.Duration;
 import java.util.Random;

@@ -1,11 +1,11 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.Operation;
 import io.raftctl.linearizability.Verdict;
-import io.raftctl.observation.Observation;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
 import io.raftctl.torture.chart.Span;

@@ -16,40 +16,31 @@ final class Layers {
 
   static {
     DIRECT.put("security", List.of());
-    DIRECT.put("request", List.of("security"));
+    DIRECT.put("api", List.of("security"));
     DIRECT.put("process", List.of());
     DIRECT.put("raft", List.of());
     DIRECT.put("storage", List.of("raft"));
     DIRECT.put("transport", List.of("raft"));
     DIRECT.put("transport.grpc", List.of("transport", "proto", "security"));
     DIRECT.put("statemachine", List.of());
-    DIRECT.put("statemachine.session", List.of("statemachine", "request"));
-    DIRECT.put("statemachine.store", List.of("statemachine"));
+    DIRECT.put("statemachine.session", List.of("statemachine", "api"));
+    DIRECT.put("store", List.of("statemachine"));
     DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
-    DIRECT.put("observation", List.of());
     DIRECT.put("junit", List.of());
     DIRECT.put(
-        "node",
-        List.of(
-            "storage", "transport", "statemachine", "statemachine.session", "statemachine.store"));
+        "node", List.of("storage", "transport", "statemachine", "statemachine.session", "store"));
+    DIRECT.put("service", List.of("node", "transport.grpc", "statemachine.exec", "server"));
     DIRECT.put(
         "server",
-        List.of(
-            "node",
-            "observation",
-            "transport.grpc",
-            "statemachine.exec",
-            "events",
-            "page",
-            "proto"));
+        List.of("service", "transport.grpc", "statemachine.exec", "events", "page", "proto"));
     DIRECT.put("events", List.of("node"));
     DIRECT.put("linearizability", List.of());
-    DIRECT.put("page", List.of("events", "linearizability", "observation"));
-    DIRECT.put("simulation", List.of("events", "observation", "linearizability"));
+    DIRECT.put("page", List.of("events", "linearizability"));
+    DIRECT.put("simulation", List.of("events", "linearizability"));
     DIRECT.put("proto", List.of());
-    DIRECT.put("client", List.of("proto", "request"));
-    DIRECT.put("client.store", List.of("client", "statemachine.store"));
-    DIRECT.put("cluster", List.of("client", "observation", "process"));
+    DIRECT.put("client", List.of("proto", "api"));
+    DIRECT.put("client.store", List.of("client", "store"));
+    DIRECT.put("cluster", List.of("client", "process"));
     DIRECT.put("benchmark", List.of("cluster"));
     DIRECT.put("repl", List.of("cluster"));
     DIRECT.put("scenario", List.of("repl", "simulation"));

@@ -126,6 +126,7 @@ final class Rules {
                     root + ".security.netty..",
                     root + ".transport.grpc..",
                     root + ".server..",
+                    root + ".service..",
                     root + ".client..",
                     root + ".proto..")))
         .should()
@@ -207,6 +208,7 @@ final class Rules {
                 root + ".raft..",
                 root + ".storage..",
                 root + ".statemachine..",
+                root + ".store..",
                 root + ".events..",
                 root + ".simulation.."))
         .and(not(resideInAPackage(root + ".statemachine.exec..")))
@@ -257,7 +259,9 @@ final class Rules {
   /// it.
   ArchRule filesAreUsedThroughInterfaces() {
     return noClasses()
-        .that(resideInAnyPackage(root + ".raft..", root + ".storage..", root + ".statemachine.."))
+        .that(
+            resideInAnyPackage(
+                root + ".raft..", root + ".storage..", root + ".statemachine..", root + ".store.."))
         .and(not(resideInAPackage(root + ".statemachine.exec..")))
         .and(
             not(

@@ -2,8 +2,8 @@ package io.raftctl.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome;
-import io.raftctl.request.RequestId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

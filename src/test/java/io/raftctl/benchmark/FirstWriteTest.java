@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.Problem;
 import io.raftctl.client.stream.ScriptedStreamNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.request.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.raftctl.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
 import io.raftctl.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scripts rely on the stream and the format of each output, and on the exit code.
+@Slow
 class CommandLineTest {
   private static final String CLUSTER =
       """

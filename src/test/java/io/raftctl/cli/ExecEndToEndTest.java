@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs a few lines of shell as a replicated state machine. The sum that they compute survives the
 /// end of the program and of the leader.
+@EndToEnd
 class ExecEndToEndTest {
   /// Adds up the numbers that it reads. The reply to `who` differs between nodes; `complain` writes
   /// to standard error.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// The file system has room for three segments of the log. A node creates two of them at its start,
 /// and the third one when the first is full.
+@EndToEnd
 class FullDiskEndToEndTest {
   private static final int MEGABYTES = 56;
 

@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRuns;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// differ from the printed text: addresses and ids ([#placed]), sizes ([#shortened]), and the end
 /// of commands that run until they are stopped ([#ended]).
 @Timeout(300)
+@EndToEnd
 class HelpExamplesEndToEndTest {
   private static final Duration ONE_MAX = Duration.ofSeconds(100);
 

@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Transfers of the leadership, and reads at followers.
 ///
 /// Nodes 2 and 3 have an election timeout of ten minutes. So they lead only after a transfer.
+@EndToEnd
 class LeadershipEndToEndTest {
   @TempDir Path folder;
   private List<String> addresses;

@@ -135,7 +135,8 @@ class LogCommandTest {
                   "raftctl: "
                       + endpoint
                       + " is damaged; let the node run: it repairs its disk, if necessary with data"
-                      + " from other nodes; if it cannot, keep its data and see docs/repair.md\n"));
+                      + " from other nodes; if it cannot, keep its data and see"
+                      + " docs/operate/repair.md\n"));
     }
   }
 

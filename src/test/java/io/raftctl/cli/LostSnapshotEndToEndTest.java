@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// One of three real nodes has started from a leader's snapshot. The file of this snapshot is
 /// damaged while the node is down.
+@EndToEnd
 class LostSnapshotEndToEndTest {
   @TempDir Path folder;
   private List<String> addresses;

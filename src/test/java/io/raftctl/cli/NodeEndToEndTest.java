@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node as a process, and the commands of a shell against it.
+@EndToEnd
 class NodeEndToEndTest {
   @TempDir Path folder;
   private String listen;

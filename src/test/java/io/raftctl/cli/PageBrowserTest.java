@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// The pages that commands write, in a real browser.
+@Slow
 class PageBrowserTest {
   /// Would run as a script, and end a script element, if a page took it for HTML.
   private static final String MARKUP = "<img src=x onerror=alert(1)></script><b class=made>";

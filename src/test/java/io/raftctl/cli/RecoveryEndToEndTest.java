@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// All tests share one running cluster. Each test has a copy of the data directories, as a power
 /// failure would leave them.
+@EndToEnd
 class RecoveryEndToEndTest {
   @TempDir private static Path liveFolder;
   private static List<String> addresses;

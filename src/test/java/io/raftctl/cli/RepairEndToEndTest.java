@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Damages the files of real nodes, which then repair them.
+@EndToEnd
 class RepairEndToEndTest {
   private static final Pattern ENTRY = Pattern.compile("entry (\\d+) of term (\\d+)");
 

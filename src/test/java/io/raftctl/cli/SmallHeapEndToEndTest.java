@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A real node whose data take much of its heap.
+@EndToEnd
 class SmallHeapEndToEndTest {
   private static final int KEYS = 1500;
 

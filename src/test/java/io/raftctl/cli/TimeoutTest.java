@@ -6,6 +6,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /// `--timeout` limits a whole command, not each of its requests. Here a node answers the first
 /// request slowly, and the next one not at all.
+@Slow
 class TimeoutTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SLOW = Duration.ofMillis(1500);

@@ -3,11 +3,11 @@ package io.raftctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Members;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.client.wire.Exchange;
 import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
-import io.raftctl.request.Members;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;

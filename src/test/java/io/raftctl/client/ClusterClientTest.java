@@ -7,17 +7,19 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.CommandSize;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Members;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.CommandSize;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Members;
-import io.raftctl.request.RequestId;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A command is repeated under its request id, and reported as not applied only if that is certain.
+@Slow
 class ClusterClientTest {
   private static final String SUBMIT = "POST /v1/submit";
   private static final String READ = "POST /v1/read";

@@ -3,6 +3,7 @@ package io.raftctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Problem;
 import io.raftctl.client.wire.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;

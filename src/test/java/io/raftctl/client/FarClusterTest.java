@@ -5,10 +5,11 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
+import io.raftctl.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// One node is near, and the others are 300 ms away.
+@Slow
 class FarClusterTest {
   /// A new connection and an answer.
   private static final Duration TWO_ROUND_TRIPS = Duration.ofMillis(600);

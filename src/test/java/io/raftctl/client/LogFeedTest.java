@@ -5,9 +5,9 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,9 @@ import static io.raftctl.client.ClusterClientTest.client;
 import static io.raftctl.client.ScriptedNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

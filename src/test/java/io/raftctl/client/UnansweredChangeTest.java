@@ -6,10 +6,11 @@ import static io.raftctl.client.ScriptedNode.done;
 import static io.raftctl.client.ScriptedNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Members;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.Members;
-import io.raftctl.request.RequestId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.request.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

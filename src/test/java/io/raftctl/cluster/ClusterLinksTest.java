@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

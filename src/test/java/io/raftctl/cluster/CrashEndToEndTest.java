@@ -2,15 +2,16 @@ package io.raftctl.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Five real processes are killed and partitioned under load. Afterwards all nodes have the same
 /// log, which contains all acknowledged writes.
 @Timeout(300)
+@EndToEnd
 class CrashEndToEndTest {
   private static final int NODES = 5;
   private static final int KILLS = LongRuns.count(2, 4);

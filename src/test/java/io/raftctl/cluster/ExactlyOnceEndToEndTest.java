@@ -2,13 +2,14 @@ package io.raftctl.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.observation.Observation;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRuns;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Clients increment a key while the leaders of real processes are killed. Each acknowledged
 /// increment is applied once, and `outcome` settles those with an unknown outcome.
 @Timeout(300)
+@EndToEnd
 class ExactlyOnceEndToEndTest {
   private static final int KILLS = LongRuns.count(2, 3);
   private static final int STREAM_REQUESTS = 32;

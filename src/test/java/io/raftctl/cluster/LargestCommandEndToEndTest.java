@@ -2,6 +2,7 @@ package io.raftctl.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -10,8 +11,8 @@ import io.raftctl.client.LogEntry;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// messages: HTTP requests, streams, replication, the transfer to a follower that was down, log
 /// segments, the printed log, and reads.
 @Timeout(300)
+@EndToEnd
 class LargestCommandEndToEndTest {
   private static final int BYTES_MAX = 1 << 20;
   private static final Duration WAIT = Duration.ofSeconds(30);

@@ -3,10 +3,11 @@ package io.raftctl.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.ClusterDescription.State;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Slow
 class LocalClusterTest {
   @TempDir private Path folder;
   private ClusterRegistry registry;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.Endpoints;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Members of a cluster of real processes join and leave. Nodes 1 to 3 are members by their
 /// settings; all others join.
 @Timeout(300)
+@EndToEnd
 class MembershipEndToEndTest {
   private static final int UNAVAILABLE = 3;
   private static final int INDETERMINATE = 4;

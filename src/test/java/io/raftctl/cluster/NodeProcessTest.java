@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.NodeCommand;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.lang.foreign.Arena;

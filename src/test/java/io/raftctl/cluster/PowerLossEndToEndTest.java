@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.cluster.observed.Parallel;
-import io.raftctl.observation.Observation;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.CuttableDisk;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `-Dpower.cuts=100,50` sets the number of cuts of one node, which only `-Plong` makes, and of all
 /// nodes at once.
 @Timeout(7200)
+@EndToEnd
 class PowerLossEndToEndTest {
   private static final String CUTS = System.getProperty("power.cuts");
   private static final String FEW_CUTS = "2,1";

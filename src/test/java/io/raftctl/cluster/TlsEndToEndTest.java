@@ -6,6 +6,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// [io.raftctl.security.RefusalsEndToEndTest] tries wrong certificates.
 @Timeout(300)
+@EndToEnd
 class TlsEndToEndTest {
   private static final Duration DAY = Duration.ofDays(1);
 

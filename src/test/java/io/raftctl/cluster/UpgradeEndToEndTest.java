@@ -3,6 +3,7 @@ package io.raftctl.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -12,12 +13,12 @@ import io.raftctl.client.TokenList;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.observation.Observation;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.Tokens;
-import io.raftctl.statemachine.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ReleasedJar;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// one takes the first step from plain text to TLS.
 @LongRun
 @Timeout(900)
+@EndToEnd
 class UpgradeEndToEndTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("1", "2", "3");

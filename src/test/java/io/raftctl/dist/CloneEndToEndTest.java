@@ -2,6 +2,7 @@ package io.raftctl.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Maven finds the libraries of this build, so that nothing is downloaded.
 @LongRun
 @Timeout(900)
+@EndToEnd
 class CloneEndToEndTest {
   private static final Duration BUILD_MAX = Duration.ofMinutes(8);
 

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests how `dist/raftctl` creates and uses its AOT caches. A training runs with the lowest
 /// priority, so it may take long on a busy machine.
 @Timeout(300)
+@EndToEnd
 class LauncherCacheEndToEndTest extends InstalledLauncher {
   private static final Duration TRAINING_MAX = Duration.ofMinutes(2);
 

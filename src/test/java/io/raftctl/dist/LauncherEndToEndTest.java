@@ -2,6 +2,7 @@ package io.raftctl.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `dist/raftctl` with the real jar, and in a source tree with a fake `mvn`.
+@EndToEnd
 class LauncherEndToEndTest extends InstalledLauncher {
   @Nested
   class WithTheJar {

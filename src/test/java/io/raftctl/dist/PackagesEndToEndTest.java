@@ -3,6 +3,7 @@ package io.raftctl.dist;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Installs the packages of `mvn -Pdist package`, where there is no Java. Without packages the
 /// tests are skipped.
 @Timeout(300)
+@EndToEnd
 class PackagesEndToEndTest {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
   private static final Path PACKAGES = BASE.resolve("target/dist");
@@ -91,7 +93,7 @@ class PackagesEndToEndTest {
     unpack(built("raftctl-*-java25.tar.gz"), temp);
 
     List<String> pages =
-        Pattern.compile("docs/[a-z-]+\\.md")
+        Pattern.compile("docs/[a-z/-]+\\.md")
             .matcher(
                 succeed(Order.of(temp, "grep", "-rh", "docs/", "share/man")).replace("\\-", "-"))
             .results()

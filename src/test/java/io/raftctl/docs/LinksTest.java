@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LinksTest {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir", ""));
   private static final Pattern LINK = Pattern.compile("]\\(([^)#\\s]*)(?:#([^)\\s]*))?\\)");
-  private static final Pattern PAGE = Pattern.compile("docs/[a-z-]+\\.md");
+  private static final Pattern PAGE = Pattern.compile("docs/[a-z/-]+\\.md");
 
   @Test
   void linksLeadToFilesAndHeadings() throws IOException {

@@ -1,5 +1,6 @@
 package io.raftctl.docs;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The README and the tour show what their commands print.
 @Timeout(300)
+@EndToEnd
 class ReadmeEndToEndTest {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
 
@@ -33,7 +35,7 @@ class ReadmeEndToEndTest {
   @Test
   @LongRun
   void outputsInTheTourAreCurrent() throws Exception {
-    check("docs/tour.md");
+    check("docs/use/tour.md");
   }
 
   private void check(String file) throws Exception {

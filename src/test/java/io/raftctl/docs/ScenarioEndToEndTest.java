@@ -1,5 +1,6 @@
 package io.raftctl.docs;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The scenarios that need whole processes: sessions, directories, programs. Their texts show what
 /// their commands print.
 @Timeout(300)
+@EndToEnd
 class ScenarioEndToEndTest {
   private static final Path SCENARIOS =
       Path.of(System.getProperty("raftctl.basedir"), "src/test/resources/scenarios/processes");

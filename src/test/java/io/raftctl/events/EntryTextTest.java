@@ -3,17 +3,17 @@ package io.raftctl.events;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,7 @@
 package io.raftctl.fuzz;
 
+import io.raftctl.api.Json;
+import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.wire.Endpoint;
@@ -14,12 +16,10 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.request.Json;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.CommandText;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.CommandText;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

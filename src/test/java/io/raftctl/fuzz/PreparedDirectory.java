@@ -2,6 +2,7 @@ package io.raftctl.fuzz;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.raft.Entry;
@@ -10,7 +11,6 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -18,11 +18,11 @@ import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.store.KeyValueStore;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.store.KeyValueStore;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

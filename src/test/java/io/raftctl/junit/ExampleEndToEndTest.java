@@ -2,6 +2,7 @@ package io.raftctl.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// example project with it. Maven downloads all libraries, and runs the tests on its own Java.
 @LongRun
 @Timeout(600)
+@EndToEnd
 class ExampleEndToEndTest {
   private static final Duration BUILD_MAX = Duration.ofMinutes(8);
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir", "."));

@@ -3,6 +3,7 @@ package io.raftctl.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.raftctl.testing.EndToEnd;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +21,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.opentest4j.TestAbortedException;
 
 /// Runs test classes that use the extension, as another project has them.
+@EndToEnd
 class ExtensionLifecycleEndToEndTest {
   private static final String SAMPLES = "raftctl.samples";
 

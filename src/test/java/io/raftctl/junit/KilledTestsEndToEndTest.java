@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +25,7 @@ import org.opentest4j.TestAbortedException;
 
 /// Uses the extension in a process that is killed. It runs on a Java from 17 to 24 if this machine
 /// has one.
+@EndToEnd
 class KilledTestsEndToEndTest {
   private static final String PROGRAM =
       """

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.cli.Shell;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Uses and breaks one cluster. Each test leaves it whole.
+@EndToEnd
 class RaftctlClusterEndToEndTest {
   @RegisterExtension static final RaftctlCluster cluster = RaftctlCluster.of(3);
 

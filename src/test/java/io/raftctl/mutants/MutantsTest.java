@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.testing.GeneratedFile;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks that each mutant applies to the present source, and that `docs/mutants.md` lists all
-/// known bugs with their mutants. [MutantRun] checks that tests catch the mutants.
+/// Checks that each mutant applies to the present source, and that `docs/develop/mutants.md` lists
+/// all known bugs with their mutants. [MutantRun] checks that tests catch the mutants.
 ///
 /// This writes the table of the page:
 ///
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// mvn -q -Dquick test -Dtest=MutantsTest -Draftctl.mutants.table=rewrite
 /// ```
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class MutantsTest {
   private static final String ELECTION = "io/raftctl/raft/Election.java";
 
@@ -53,7 +55,7 @@ class MutantsTest {
 
   @Test
   void pageHasTheTableOfTheFiles() throws IOException {
-    Path page = tester.root().resolve("docs/mutants.md");
+    Path page = tester.root().resolve("docs/develop/mutants.md");
     String updated = BugTable.update(Files.readString(page), KnownBug.all(tester.root()), mutants);
     GeneratedFile.check(page, updated, "raftctl.mutants.table");
   }

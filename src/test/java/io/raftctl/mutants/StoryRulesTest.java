@@ -3,6 +3,7 @@ package io.raftctl.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.scenario.BuiltInScenarios;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Each built-in story needs the rule that it teaches: it fails with a mutant that lacks the rule.
+@Slow
 class StoryRulesTest {
   private static final MutantTester HERE = MutantTester.here(Duration.ofMinutes(1));
   private static final String CONFIGURATION = "io/raftctl/raft/members/Configuration.java";

@@ -3,7 +3,7 @@ package io.raftctl.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.AccessToken;

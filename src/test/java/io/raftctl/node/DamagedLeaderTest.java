@@ -11,7 +11,7 @@ import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.log.DamagedEntry;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import org.junit.jupiter.api.Test;
 
 /// A node whose memory is so full that it takes no command, not even a deletion.

@@ -13,7 +13,7 @@ import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.log.DamagedEntry;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.raftctl.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import java.util.ArrayList;

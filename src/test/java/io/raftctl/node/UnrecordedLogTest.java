@@ -12,7 +12,7 @@ import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import java.util.List;
 import java.util.Objects;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The requests by which a page cuts and heals links of a running cluster.
+@Slow
 class ActingBrowserTest {
   /// Makes the page note its requests instead of sending them. `answers` has the answers that are
   /// not empty, by the node or the link of the request. `add` adds a state of a node.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 
 /// The moment that a page shows.
+@Slow
 class PlayerBrowserTest {
   private static final Duration DRAWING_MAX = Duration.ofSeconds(20);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The times below the timeline.
+@Slow
 class TimelineBrowserTest {
   /// Draws the timeline in several sizes. Returns the times that are shown twice, and those that
   /// overlap or are cut off.

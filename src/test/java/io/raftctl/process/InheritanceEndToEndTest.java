@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.store.OneNodeStore;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// Compares everything that a program inherits, with and without raftctl.
 @EnabledOnOs(OS.LINUX)
+@EndToEnd
 class InheritanceEndToEndTest {
   /// Writes its inheritance to a file, a fact on each line. It reads its signals with built-in
   /// commands, before the shell changes them. Its exit code ends `watch` and the start of a node.

@@ -366,7 +366,7 @@ class RaftRepairTest {
       letTimePass(cluster, 100);
       assertThat(cluster.raft(1).damage().text())
           .endsWith(
-              "%s 'raftctl recover --from DIR --as ID --data-dir NEW%s' (docs/repair.md)"
+              "%s 'raftctl recover --from DIR --as ID --data-dir NEW%s' (docs/operate/repair.md)"
                   .formatted(advice, option));
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Members of local clusters change, and `cluster.json` stays correct.
 @Timeout(240)
+@EndToEnd
 class GrowingClusterEndToEndTest {
   @TempDir private Path folder;
   private RaftctlProcess raftctl;

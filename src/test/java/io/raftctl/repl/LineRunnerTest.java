@@ -12,6 +12,7 @@ import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ShellNode;
 import io.raftctl.repl.LineRunner.Result;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.PrintStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class LineRunnerTest {
   @TempDir private Path folder;
   private final RecordedCommandLine commandLine = new RecordedCommandLine();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.NodeDescription;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Scripts over real clusters: real processes, sockets and disks.
+@EndToEnd
 class LocalClusterEndToEndTest {
   @TempDir private Path folder;
   private RaftctlProcess raftctl;

@@ -3,6 +3,7 @@ package io.raftctl.repl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cluster.ClusterDescription;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A detached cluster can be stopped even if its directory or the registry is lost.
+@EndToEnd
 class LostClusterEndToEndTest {
   @TempDir private Path folder;
   private RaftctlProcess raftctl;

@@ -2,8 +2,8 @@ package io.raftctl.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// Types at a prompt on a real pseudo-terminal.
+@EndToEnd
 class PromptEndToEndTest {
   private static final String CTRL_C = "\u0003";
   private static final String CTRL_D = "\u0004";

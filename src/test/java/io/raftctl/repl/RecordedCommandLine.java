@@ -1,7 +1,7 @@
 package io.raftctl.repl;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
-import io.raftctl.request.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 

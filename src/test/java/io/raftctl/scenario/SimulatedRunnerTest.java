@@ -2,7 +2,7 @@ package io.raftctl.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.client.Problem;
+import io.raftctl.api.Problem;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Namespaces;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// sides learn why. They also refuse requests whose client lacks the necessary role. All three
 /// nodes are members, but node 3 runs in one test only.
 @Timeout(300)
+@EndToEnd
 class RefusalsEndToEndTest {
   private static final String AUTHORITY = "certs/ca.crt";
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class TlsIdentityTest {
   private static final CertifiedName NODE =
       CertifiedName.ofNode("1", List.of("db1.example.org", "10.0.0.1"));

@@ -1,5 +1,7 @@
 package io.raftctl.server;
 
+import io.raftctl.api.RequestId;
+import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.Node;
@@ -18,7 +20,6 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.repair.Damage;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
@@ -248,7 +249,7 @@ public final class EchoNode implements Node {
     Configuration committed = committedMembers;
     return new NodeStatus(
         id,
-        role,
+        Role.of(role),
         term,
         leader,
         last,

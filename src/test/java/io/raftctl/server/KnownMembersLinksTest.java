@@ -6,7 +6,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.packets.PacketFilter.Peer;
-import io.raftctl.server.served.NodeGate;
+import io.raftctl.service.NodeGate;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;

@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A single node on a real directory. Its port for operators injects faults into its disk and its
 /// clock.
+@Slow
 class MachineFaultsTest {
   @TempDir Path folder;
   private NodeServer server;

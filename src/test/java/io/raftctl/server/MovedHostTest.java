@@ -9,6 +9,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A moved node restarts with a new `--listen`, while `--peers` still has its old address.
+@Slow
 class MovedHostTest {
   private static final List<String> IDS = List.of("1", "2", "3");
 

@@ -3,7 +3,7 @@ package io.raftctl.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
-import io.raftctl.request.SingleRequest;
+import io.raftctl.api.SingleRequest;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;

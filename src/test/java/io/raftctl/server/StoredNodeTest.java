@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
@@ -11,20 +13,18 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
-import io.raftctl.server.served.AccessControl;
-import io.raftctl.server.served.Credentials;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.KeyValueStore;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -199,7 +199,7 @@ class StoredNodeTest {
     return statuses.stream()
         .anyMatch(
             it ->
-                it.role().equals(role)
+                it.role().text().equals(role)
                     && it.members().contains(TWO) == inTheLog
                     && it.committedMembers().contains(TWO) == committed);
   }

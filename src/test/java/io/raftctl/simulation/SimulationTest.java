@@ -2,8 +2,8 @@ package io.raftctl.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.raft.Message;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.RandomWorlds;
 import io.raftctl.simulation.config.WorldConfig;

@@ -10,6 +10,7 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Slow;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Errors of the operating system. A failed write or sync is final for the process, and the next
 /// process finds all synced data. A failed read is repeated.
+@Slow
 final class FailureTest {
   private static final int SEEDS = LongRuns.count(4, 12);
 

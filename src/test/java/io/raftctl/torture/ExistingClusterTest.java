@@ -3,6 +3,7 @@ package io.raftctl.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.cluster.ClusterDirectory;
@@ -11,7 +12,6 @@ import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ShellNode;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.torture.nemesis.Repeater;
 import java.net.InetAddress;
 import java.net.ServerSocket;

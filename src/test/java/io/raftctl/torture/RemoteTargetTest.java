@@ -3,12 +3,12 @@ package io.raftctl.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.torture.nemesis.Fault;
 import java.io.IOException;
 import java.nio.file.Path;

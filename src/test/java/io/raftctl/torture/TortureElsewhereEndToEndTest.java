@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.NodeReport;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.observed.NodeProbe;
-import io.raftctl.observation.NodeReport;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `raftctl torture -e` on separate nodes that serve other clients meanwhile.
+@EndToEnd
 class TortureElsewhereEndToEndTest {
   private static final NodeProbe PROBE = new NodeProbe(Duration.ofSeconds(5));
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.NodeProcesses;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Runs `raftctl torture` on real processes. Each build injects partitions; only long runs inject
 /// all faults.
 @Timeout(300)
+@EndToEnd
 class TortureEndToEndTest {
   private static final List<String> FAULTS =
       List.of("kill", "restart", "membership", "pause", "partition", "disk", "clock");

@@ -3,11 +3,11 @@ package io.raftctl.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
 import io.raftctl.torture.nemesis.Fault;

@@ -1,6 +1,7 @@
 package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Problem;
 import io.raftctl.benchmark.ClusterLauncher;
 import io.raftctl.benchmark.Load;
 import io.raftctl.benchmark.LoadResult;
@@ -10,7 +11,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.Problem;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

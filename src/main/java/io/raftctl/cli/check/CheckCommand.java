@@ -67,7 +67,7 @@ public final class CheckCommand implements Subcommand {
             "A history is linearizable if some order of its operations explains every answer, with",
             "each operation at one moment between its call and its return. Each key is checked",
             "alone. An operation with an unknown outcome may take effect at any later time.",
-            "docs/histories.md describes the formats and the models.",
+            "docs/test/histories.md describes the formats and the models.",
             "",
             "Exit codes: 0 linearizable; 1 not linearizable; 4 unknown, since time or memory ran",
             "out; 6 the history cannot be read.",
@@ -142,7 +142,7 @@ public final class CheckCommand implements Subcommand {
       return history(HistoryText.read(path, name), name);
     } catch (HistoryException e) {
       throw ClusterException.local(
-          name + ": " + e.getMessage(), "docs/histories.md describes the formats");
+          name + ": " + e.getMessage(), "docs/test/histories.md describes the formats");
     } catch (OutOfMemoryError e) {
       throw ClusterException.local(
           name + " does not fit into memory", "set RAFTCTL_JAVA_OPTS=-Xmx8g, or split it by keys");

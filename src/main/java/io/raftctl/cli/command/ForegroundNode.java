@@ -1,13 +1,13 @@
 package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;

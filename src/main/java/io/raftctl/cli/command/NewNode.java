@@ -1,10 +1,10 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.server.served.ReservedIds;
+import io.raftctl.service.ReservedIds;
 
 /// The names that the command line may give to a new node and to a new cluster.
 public final class NewNode {

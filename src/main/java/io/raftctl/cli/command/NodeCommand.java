@@ -39,7 +39,7 @@ public final class NodeCommand implements Subcommand {
             "6 a port, a file or the disk failed.",
             "",
             "Examples:",
-            "  raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/exec.md",
+            "  raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md",
             "  raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join"
                 + " 127.0.0.1:8081",
             "  raftctl node --id 2 --http 127.0.0.1:9092 \\",
@@ -94,7 +94,7 @@ public final class NodeCommand implements Subcommand {
     if (open.isEmpty() || (tls != null && tls.mode() == NodeTls.Mode.REQUIRE)) {
       return "";
     }
-    String remedy = tls == null ? "TLS (docs/security.md)" : "--tls-mode require";
+    String remedy = tls == null ? "TLS (docs/operate/security.md)" : "--tls-mode require";
     return "everybody who reaches %s can read and change the data; use %s, or --insecure if a"
             .formatted(open, remedy)
         + " firewall protects the node";

@@ -99,7 +99,7 @@ final class NodeOptions {
           "--tls-mode",
           "MODE",
           List.of("accept", "prefer", "require"),
-          "accept, prefer or require; see docs/security.md (default: require).");
+          "accept, prefer or require; see docs/operate/security.md (default: require).");
   private final OptionSpec tlsMinVersion =
       Options.option(
           "--tls-min-version",

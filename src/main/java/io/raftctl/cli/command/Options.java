@@ -1,8 +1,8 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.raftctl.cli.command;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.FileReplacement;
+import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.FileErrors;
 import io.raftctl.events.RepetitionFilter;
 import io.raftctl.page.ClusterPage;
-import io.raftctl.request.FileReplacement;
-import io.raftctl.request.PrivateFiles;
 import io.raftctl.simulation.observers.RunEvents;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,6 +2,9 @@ package io.raftctl.cli.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.FileReplacement;
+import io.raftctl.api.Members;
+import io.raftctl.api.PrivateFiles;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
@@ -10,9 +13,6 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.FileReplacement;
-import io.raftctl.request.Members;
-import io.raftctl.request.PrivateFiles;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.transport.Address;

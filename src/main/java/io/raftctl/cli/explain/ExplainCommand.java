@@ -1,5 +1,6 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -10,7 +11,6 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.events.Event;
 import io.raftctl.events.EventParser;
 import io.raftctl.page.explanation.ExplainedRun;
-import io.raftctl.request.RequestId;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;

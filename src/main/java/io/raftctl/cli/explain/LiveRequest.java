@@ -1,5 +1,6 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
@@ -9,7 +10,6 @@ import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.page.explanation.AboutRequest;
 import io.raftctl.page.explanation.Explanation;
 import io.raftctl.raft.EntryId;
-import io.raftctl.request.RequestId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

@@ -2,16 +2,16 @@ package io.raftctl.cli.explain;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Problem;
 import io.raftctl.page.explanation.ExplainedRun;
 import io.raftctl.page.explanation.Explanation;
 import io.raftctl.page.explanation.Moment;
 import io.raftctl.page.explanation.Sentence;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

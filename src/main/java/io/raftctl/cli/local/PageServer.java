@@ -1,6 +1,7 @@
 package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.EventRecording;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.wire.Deadline;
@@ -9,7 +10,6 @@ import io.raftctl.client.wire.Exchange;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.NodeProcess.State;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.JsonRequest;
@@ -20,8 +20,8 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.server.live.LiveEvents;
-import io.raftctl.server.served.Limits;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.Limits;
+import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;

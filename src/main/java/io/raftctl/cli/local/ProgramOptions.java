@@ -28,7 +28,7 @@ final class ProgramOptions {
         Options.option(
             "--exec",
             "CMD",
-            "State machine program of each node (default: %s); see docs/exec.md."
+            "State machine program of each node (default: %s); see docs/use/exec.md."
                 .formatted(standard));
   }
 
@@ -83,7 +83,7 @@ final class ProgramOptions {
 
   private static void check(Choice choice) throws ClusterException {
     if (choice.command != null && choice.command.isBlank()) {
-      throw ClusterException.usage("--exec needs a command", "see docs/exec.md");
+      throw ClusterException.usage("--exec needs a command", "see docs/use/exec.md");
     }
     if (choice.protocol != null && choice.command == null) {
       throw ClusterException.usage("--exec-protocol needs --exec", "add --exec CMD");

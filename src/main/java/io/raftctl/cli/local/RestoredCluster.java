@@ -1,15 +1,15 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.client.Problem;
 import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;

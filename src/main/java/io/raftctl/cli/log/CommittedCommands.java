@@ -1,5 +1,7 @@
 package io.raftctl.cli.log;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
@@ -7,9 +9,7 @@ import io.raftctl.client.ClusterClient.Reached;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.LogFeed;
-import io.raftctl.client.Problem;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.raftctl.cli.log;
 
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.NodeSelector;
-import io.raftctl.client.Problem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

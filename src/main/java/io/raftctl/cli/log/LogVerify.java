@@ -39,7 +39,7 @@ final class LogVerify {
             "damaged",
             String.join(", ", damaged) + " is damaged",
             "let the node run: it repairs its disk, if necessary with data from other nodes; if it"
-                + " cannot, keep its data and see docs/repair.md");
+                + " cannot, keep its data and see docs/operate/repair.md");
   }
 
   private boolean directory(String word) throws ClusterException, IOException {

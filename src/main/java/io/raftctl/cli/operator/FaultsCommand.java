@@ -2,6 +2,8 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -11,8 +13,6 @@ import io.raftctl.client.BlockedLinks;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ClusterView;
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

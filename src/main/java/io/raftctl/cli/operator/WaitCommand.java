@@ -1,6 +1,10 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Convergence;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -13,10 +17,6 @@ import io.raftctl.client.ClusterView;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeView;
 import io.raftctl.client.wire.Deadline;
-import io.raftctl.observation.Convergence;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -60,7 +60,8 @@ public final class ScenarioCommand implements Subcommand {
             "Scripts have most commands of the prompt of 'local-cluster'. A line like 'expect OK',",
             "'expect not leader 3' or 'expect exit 4' checks the line before it. A failed check",
             "ends the script with exit code 1, any other failed line with its own exit code.",
-            "The same script always gives the same run. docs/scenarios.md describes the language.",
+            "The same script always gives the same run. docs/test/scenarios.md describes the"
+                + " language.",
             "",
             "Examples:",
             "  raftctl scenario ls",

@@ -1,6 +1,7 @@
 package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -9,7 +10,6 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.SnapshotStream;
 import io.raftctl.client.wire.InterruptibleRead;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.request.FileReplacement;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.CommandRun;
@@ -12,12 +13,11 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.etcd.KeyJson;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -10,9 +11,8 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.Leases.TimedLease;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.etcd.KeyJson;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -14,14 +15,13 @@ import io.raftctl.client.FileErrors;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.StoreClient.Written;
-import io.raftctl.request.CommandSize;
 import io.raftctl.server.etcd.KeyJson;
-import io.raftctl.statemachine.store.CommandText;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.Result;
+import io.raftctl.store.CommandText;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a transaction that is written in JSON (docs/store.md). Unknown fields are refused.
+/// Reads a transaction that is written in JSON (docs/use/store.md). Unknown fields are refused.
 /// Otherwise a misspelled `if` would be ignored, and the transaction would run without its
 /// conditions.
 ///

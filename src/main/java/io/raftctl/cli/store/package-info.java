@@ -1,4 +1,4 @@
-/// The commands that use revisions, leases and raw bytes of the store (docs/store.md).
+/// The commands that use revisions, leases and raw bytes of the store (docs/use/store.md).
 ///
 /// ```
 /// commands                  -> client.store.StoreClient
@@ -9,8 +9,8 @@
 /// Read [io.raftctl.client.store] first.
 ///
 /// `keys` sends a text command. So do `get`, `put` and `del`, unless they have an option from
-/// docs/store.md. Text commands also work with earlier releases and with a program behind `--exec`
-/// that supports them.
+/// docs/use/store.md. Text commands also work with earlier releases and with a program behind
+/// `--exec` that supports them.
 @NullMarked
 package io.raftctl.cli.store;
 

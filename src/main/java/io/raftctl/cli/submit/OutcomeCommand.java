@@ -1,6 +1,9 @@
 package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -9,9 +12,6 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
 import java.io.IOException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;

@@ -2,9 +2,9 @@ package io.raftctl.cli.submit;
 
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.store.keyspace.Result;
-import io.raftctl.statemachine.store.keyspace.ResultFormat;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.ResultFormat;
+import io.raftctl.store.keyspace.StoreException;
 import java.util.Locale;
 
 /// Converts replies in the store's own format to readable text.

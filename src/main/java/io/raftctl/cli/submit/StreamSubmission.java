@@ -1,13 +1,13 @@
 package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.Indeterminate;
 import io.raftctl.client.Outcome.NotApplied;
-import io.raftctl.client.Problem;
 import io.raftctl.client.stream.StreamClient;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;

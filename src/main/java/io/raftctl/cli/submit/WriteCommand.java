@@ -7,7 +7,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.statemachine.store.CommandText;
+import io.raftctl.store.CommandText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftctl.cli.terminal;
 
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
 import java.util.Arrays;
 
 /// The exit codes. Scripts rely on them, so they are never renumbered.

@@ -1,9 +1,9 @@
 package io.raftctl.cli.torture;
 
+import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.FileErrors;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.format.HistoryLines;
-import io.raftctl.request.PrivateFiles;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

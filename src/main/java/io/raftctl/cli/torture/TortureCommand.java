@@ -112,7 +112,7 @@ public final class TortureCommand implements Subcommand {
             "  restart      restart all nodes, one after the other",
             "  membership   replace nodes (default only for a temporary cluster)",
             "",
-            "All faults are healed at the end and on Ctrl-C. docs/torture.md has the details.",
+            "All faults are healed at the end and on Ctrl-C. docs/test/torture.md has the details.",
             "Exit codes: 1 a check failed, and the data are kept; 3 the cluster was unhealthy",
             "before the run, or faults may remain.",
             "",

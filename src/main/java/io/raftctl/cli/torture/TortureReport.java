@@ -2,15 +2,15 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.Problem;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.Verdict;
 import io.raftctl.page.CounterexamplePage;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.torture.Evidence;
 import io.raftctl.torture.Round;
 import io.raftctl.torture.RoundListener;

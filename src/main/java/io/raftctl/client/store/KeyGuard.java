@@ -2,10 +2,10 @@ package io.raftctl.client.store;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.WatchFeed;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;

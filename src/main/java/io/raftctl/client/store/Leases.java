@@ -2,10 +2,10 @@ package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,11 +1,11 @@
 package io.raftctl.client.store;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient.Pairs;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
 import java.util.ArrayList;
 import java.util.List;
 

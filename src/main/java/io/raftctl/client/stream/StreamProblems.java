@@ -1,7 +1,7 @@
 package io.raftctl.client.stream;
 
-import io.raftctl.client.Problem;
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 
 /// The reasons why a request of a stream was not applied.
 final class StreamProblems {

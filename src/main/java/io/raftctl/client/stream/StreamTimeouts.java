@@ -1,6 +1,6 @@
 package io.raftctl.client.stream;
 
-import io.raftctl.request.CommandSize;
+import io.raftctl.api.CommandSize;
 import java.time.Duration;
 
 /// The time that a node may take to connect or to answer before another one is asked.

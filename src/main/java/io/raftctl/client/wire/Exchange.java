@@ -1,6 +1,6 @@
 package io.raftctl.client.wire;
 
-import io.raftctl.request.SingleRequest;
+import io.raftctl.api.SingleRequest;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;

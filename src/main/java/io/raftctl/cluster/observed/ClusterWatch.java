@@ -1,8 +1,8 @@
 package io.raftctl.cluster.observed;
 
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.Members;
+import io.raftctl.api.Members;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

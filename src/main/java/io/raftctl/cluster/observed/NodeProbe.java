@@ -1,6 +1,8 @@
 package io.raftctl.cluster.observed;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Members;
+import io.raftctl.api.NodeReport;
 import io.raftctl.client.BlockedLinks;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.HttpNodeClient;
@@ -8,8 +10,6 @@ import io.raftctl.client.NodeView;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.request.Members;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -100,7 +100,7 @@ public record NodeProbe(Duration timeout) {
   /// Reads or changes the faults of the node's disk or clock.
   ///
   /// @param http its port for operators
-  /// @param route the path with its query (docs/http.md)
+  /// @param route the path with its query (docs/use/http.md)
   public JsonObject machine(String http, String route) throws ClusterException {
     return call(http, (node, deadline) -> node.operate(route, deadline));
   }

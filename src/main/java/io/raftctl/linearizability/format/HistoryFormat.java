@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The formats of histories.
 public enum HistoryFormat {
-  /// One JSON object per line, each for an operation or a fault (docs/histories.md).
+  /// One JSON object per line, each for an operation or a fault (docs/test/histories.md).
   RAFTCTL,
 
   /// EDN maps as Jepsen stores them, with or without a tag. Each is an invocation or a completion.

@@ -9,8 +9,8 @@ import io.raftctl.linearizability.Operation.Result;
 import io.raftctl.linearizability.Value;
 import org.jspecify.annotations.Nullable;
 
-/// Writes histories in raftctl's own format (docs/histories.md), one line for each operation or
-/// fault. [JsonLines] reads these lines back unchanged.
+/// Writes histories in raftctl's own format (docs/test/histories.md), one line for each operation
+/// or fault. [JsonLines] reads these lines back unchanged.
 public final class HistoryLines {
   private HistoryLines() {}
 

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Reads histories in raftctl's own format (docs/histories.md). Unknown fields are refused, since
-/// an ignored field can change the verdict.
+/// Reads histories in raftctl's own format (docs/test/histories.md). Unknown fields are refused,
+/// since an ignored field can change the verdict.
 final class JsonLines {
   private static final Pattern ARRAY = Pattern.compile("\\s*\\[\\s*\\{\\s*\"");
   private static final List<String> OPERATION =

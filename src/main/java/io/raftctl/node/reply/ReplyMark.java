@@ -1,8 +1,8 @@
 package io.raftctl.node.reply;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.session.SessionCommand;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.raftctl.node.reply;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;

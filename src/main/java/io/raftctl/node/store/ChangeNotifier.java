@@ -1,9 +1,9 @@
 package io.raftctl.node.store;
 
-import io.raftctl.statemachine.store.keyspace.KeyChange;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.StoreException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.raftctl.node.store;
 
-import io.raftctl.statemachine.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpace;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,9 +1,9 @@
 package io.raftctl.node.store;
 
 import io.raftctl.node.NodeStatus;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.time.Duration;
 
 /// Revokes leases whose time is over, and records the times of others, while this node leads.
@@ -36,7 +36,7 @@ public final class LeaseExpiry implements AutoCloseable {
     NodeStatus status = store.status();
     KeySpace known = store.keysOrNone();
     times.look(status, known, background.nanos());
-    if (known.leases().isEmpty() || !status.role().equals("leader")) {
+    if (known.leases().isEmpty() || !status.leads()) {
       start();
       return;
     }

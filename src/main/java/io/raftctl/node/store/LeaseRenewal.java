@@ -2,10 +2,10 @@ package io.raftctl.node.store;
 
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Lease;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

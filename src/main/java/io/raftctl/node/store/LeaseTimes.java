@@ -1,9 +1,9 @@
 package io.raftctl.node.store;
 
 import io.raftctl.node.NodeStatus;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Lease;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ public final class LeaseTimes {
   /// The timers of this term, or null if this node does not lead. Those of an earlier term are out
   /// of date.
   private synchronized @Nullable ConcurrentMap<Long, Timer> timers(NodeStatus status) {
-    if (!status.role().equals("leader")) {
+    if (!status.leads()) {
       return null;
     }
     if (status.term() != current.number) {
@@ -110,8 +110,7 @@ public final class LeaseTimes {
       seenTerm = status.term();
       seenTermNanos = now;
     }
-    boolean knowsAll =
-        status.role().equals("leader") && status.appliedIndex() == status.lastIndex();
+    boolean knowsAll = status.leads() && status.appliedIndex() == status.lastIndex();
     if (knowsAll && keys.leases().isEmpty()) {
       knownTerm = status.term();
     }

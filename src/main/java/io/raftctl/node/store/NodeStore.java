@@ -3,7 +3,7 @@ package io.raftctl.node.store;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpace;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.raftctl.node.store;
 
 import io.raftctl.node.NodeStatus;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Lease;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Lease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,7 @@
 package io.raftctl.node.store;
 
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,9 +1,9 @@
 package io.raftctl.page.explanation;
 
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.events.NodeState;
 import io.raftctl.events.Obstacle;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.raftctl.raft.members;
 
 /// The versions of the formats that the nodes of a cluster share: entries of the log, snapshots,
-/// and messages. `docs/formats.md` lists them.
+/// and messages. `docs/operate/formats.md` lists them.
 ///
 /// During an upgrade, nodes of two releases run side by side, and the older ones refuse newer
 /// formats. So each node sends the newest version that it understands. Once all members understand
@@ -17,8 +17,8 @@ public final class FormatVersion {
 
   /// The formats that release 0.2.0 adds: marks of replies ([io.raftctl.node.reply]), access tokens
   /// ([io.raftctl.statemachine.token]), states of the store with revisions
-  /// ([io.raftctl.statemachine.store.keyspace]), and configurations that record this version. No
-  /// release has used the numbers 1 and 2.
+  /// ([io.raftctl.store.keyspace]), and configurations that record this version. No release has
+  /// used the numbers 1 and 2.
   public static final int RELEASE_0_2 = 3;
 
   /// The formats that release 0.3.0 adds: the [RestoreEntry], and states of the store with skipped

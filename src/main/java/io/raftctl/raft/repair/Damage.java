@@ -79,14 +79,15 @@ public record Damage(
       case IN_SNAPSHOT -> "a peer will send it in a snapshot";
       case NOBODY ->
           first == null || front || !peers.isEmpty()
-              ? "no peer has an intact copy: see docs/repair.md"
+              ? "no peer has an intact copy: see docs/operate/repair.md"
               : "no other node has a copy: stop this node, and " + recovery();
     };
   }
 
   /// The command that makes a new cluster of this node's entries.
   private String recovery() {
-    String command = "'raftctl recover --from DIR --as ID --data-dir NEW%s' (docs/repair.md)";
+    String command =
+        "'raftctl recover --from DIR --as ID --data-dir NEW%s' (docs/operate/repair.md)";
     return firstCommand == 0
         ? "keep all commands with " + command.formatted("")
         : "keep the entries before %d with ".formatted(firstCommand)

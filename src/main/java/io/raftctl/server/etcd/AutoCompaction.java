@@ -1,7 +1,7 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 
@@ -40,7 +40,7 @@ final class AutoCompaction {
   }
 
   private void look() {
-    boolean leads = store.status().role().equals("leader");
+    boolean leads = store.status().leads();
     long due = schedule.due(store.keysOrNone().revision(), leads, now());
     if (due != CompactionSchedule.NOTHING) {
       // The store refuses a revision that a client has already compacted. That counts as done, too.

@@ -17,7 +17,7 @@ import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.StoreException;
 
 /// The clients that want the same lock, or to win the same election.
 ///

@@ -18,8 +18,8 @@ import io.raftctl.proto.etcd.ResignRequest;
 import io.raftctl.proto.etcd.ResignResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.statemachine.store.keyspace.KeyChange;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.StoreException;
 
 /// Elects a leader among the clients that campaign.
 final class ElectionService extends ElectionGrpc.ElectionImplBase {

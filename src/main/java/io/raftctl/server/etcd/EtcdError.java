@@ -2,7 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.StoreException;
 import io.raftctl.transport.grpc.NodeRefusal;
 
 /// The errors of etcd that raftctl returns. Clients recognize them by their codes and texts, so
@@ -59,7 +59,7 @@ enum EtcdError {
   /// too.
   static final String NO_SPACE_ADVICE =
       "'raftctl status' shows what is full: a disk needs free space on its file system, and memory"
-          + " or the quota needs deletions and a compaction (docs/full-disk.md)";
+          + " or the quota needs deletions and a compaction (docs/operate/full-disk.md)";
 
   /// The code in [NodeRefusal], which shows that a node has answered.
   private static final String MARK = "etcd";

@@ -1,7 +1,7 @@
 package io.raftctl.server.etcd;
 
-import io.raftctl.server.served.MemberAttributes;
-import io.raftctl.statemachine.store.keyspace.RequestRules;
+import io.raftctl.service.MemberAttributes;
+import io.raftctl.store.keyspace.RequestRules;
 import io.raftctl.transport.Address;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.raftctl.server.etcd;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Permissions;
 import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.Lease;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.Request;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -3,8 +3,8 @@ package io.raftctl.server.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyValue;
 import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HexFormat;

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.etcd.Compare;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
 import io.raftctl.proto.etcd.DeleteRangeResponse;
@@ -14,16 +15,15 @@ import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -318,7 +318,8 @@ final class KeyRoutes implements Routes {
               : new RequestException(ErrorCode.TOO_LARGE, text, "split the value");
       case NOT_FOUND -> new RequestException(ErrorCode.NOT_FOUND, text, "");
       case PERMISSION_DENIED ->
-          new RequestException(ErrorCode.DENIED, text, "use another token (docs/security.md)");
+          new RequestException(
+              ErrorCode.DENIED, text, "use another token (docs/operate/security.md)");
       case OUT_OF_RANGE -> new RequestException(ErrorCode.EXPIRED, text, "use another revision");
       default ->
           writes && (EtcdError.TIMED_OUT.is(refusal) || EtcdError.CONNECTION_LOST.is(refusal))

@@ -1,11 +1,11 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.api.NewNodeId;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.NewNodeId;
-import io.raftctl.server.served.MemberAttributes;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.Objects;

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ServedNode;
 import java.util.Objects;
 
 /// On a learner, refuses all streams and the calls that need the leader, as etcd does. Clients of

@@ -22,11 +22,11 @@ import io.raftctl.proto.etcd.MoveLeaderResponse;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.served.ClusterStatus;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.ServedNode;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.service.ClusterStatus;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.ServedNode;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.StoreException;
 import java.time.Duration;
 
 /// Shows and changes the state of this node.
@@ -175,7 +175,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     } catch (StatusRuntimeException unknown) {
       target = null;
     }
-    if (!now.role().equals("leader")) {
+    if (!now.leads()) {
       client.onError(EtcdError.NOT_LEADER.toException());
     } else if (target == null || now.members().learners().contains(target)) {
       client.onError(EtcdError.BAD_TRANSFEREE.toException());

@@ -1,12 +1,12 @@
 package io.raftctl.server.etcd;
 
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.NewNodeId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.request.NewNodeId;
-import io.raftctl.server.served.MemberRequest;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.MemberRequest;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Address;
 import java.net.URI;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.store.NodeStore;
 import io.raftctl.proto.etcd.ResponseHeader;
-import io.raftctl.request.RequestId;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.KeyValueStore;
-import io.raftctl.statemachine.store.keyspace.KeySpace;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -119,7 +119,7 @@ final class ReplicatedStore implements NodeStore {
   }
 
   private boolean leads() {
-    return status().role().equals("leader");
+    return status().leads();
   }
 
   private void proposeWithinQuota(
@@ -191,8 +191,7 @@ final class ReplicatedStore implements NodeStore {
   void readAsOfNow(
       Duration timeout, Consumer<? super KeySpace> done, Consumer<? super Answer> failed) {
     NodeStatus before = status();
-    KeySpace early =
-        before.role().equals("leader") && served.node().hasCaughtUp() ? local.keySpace() : null;
+    KeySpace early = before.leads() && served.node().hasCaughtUp() ? local.keySpace() : null;
     read(
         timeout,
         keys -> done.accept(early != null && status().term() == before.term() ? early : keys),
@@ -216,7 +215,7 @@ final class ReplicatedStore implements NodeStore {
 
   private Answer withoutRevisions() {
     NodeStatus now = served.node().status();
-    if (!now.role().equals("leader")) {
+    if (!now.leads()) {
       return new Answer.NotLeader(now.leader());
     }
     return now.membersWithOldFormats().isEmpty()

@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftctl.api.RequestId;
 import io.raftctl.proto.etcd.CompactionResponse;
 import io.raftctl.proto.etcd.DeleteRangeResponse;
 import io.raftctl.proto.etcd.Event.EventType;
@@ -11,13 +12,12 @@ import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyChange;
-import io.raftctl.statemachine.store.keyspace.Result;
-import io.raftctl.statemachine.store.keyspace.ResultFormat;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.ResultFormat;
+import io.raftctl.store.keyspace.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /// Converts results of the store to messages of etcd.
@@ -113,7 +113,7 @@ final class StoreReplies {
     return reply.build();
   }
 
-  static KeyValue keyValue(io.raftctl.statemachine.store.keyspace.KeyValue pair) {
+  static KeyValue keyValue(io.raftctl.store.keyspace.KeyValue pair) {
     return KeyValue.newBuilder()
         .setKey(bytes(pair.key()))
         .setValue(bytes(pair.value()))

@@ -8,9 +8,9 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -124,8 +124,8 @@ final class StoreRequests {
     };
   }
 
-  static io.raftctl.statemachine.store.keyspace.KeyValue pair(KeyValue pair) {
-    return io.raftctl.statemachine.store.keyspace.KeyValue.of(
+  static io.raftctl.store.keyspace.KeyValue pair(KeyValue pair) {
+    return io.raftctl.store.keyspace.KeyValue.of(
         bytes(pair.getKey()),
         bytes(pair.getValue()),
         pair.getCreateRevision(),

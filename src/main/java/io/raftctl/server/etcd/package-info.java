@@ -1,5 +1,5 @@
-/// Serves the protocol of etcd 3.4, so that its clients work with raftctl. `docs/etcd.md` lists the
-/// calls.
+/// Serves the protocol of etcd 3.4, so that its clients work with raftctl. `docs/use/etcd.md` lists
+/// the calls.
 ///
 /// ```
 /// KvService   -> StoreRequests -> the store -> StoreReplies
@@ -14,7 +14,7 @@
 /// ```
 ///
 /// Read [KvService] first, and [io.raftctl.node.store] for watches and leases. The store itself is
-/// in [io.raftctl.statemachine.store.keyspace], which knows no protobuf.
+/// in [io.raftctl.store.keyspace], which knows no protobuf.
 @NullMarked
 package io.raftctl.server.etcd;
 

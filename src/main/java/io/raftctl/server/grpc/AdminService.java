@@ -1,6 +1,7 @@
 package io.raftctl.server.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.BlockRequest;
@@ -15,13 +16,12 @@ import io.raftctl.proto.v1.UnblockRequest;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.server.served.Limits;
-import io.raftctl.server.served.MemberRequest;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.RunningMembers;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.Limits;
+import io.raftctl.service.MemberRequest;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.RunningMembers;
+import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Address;
 import io.raftctl.transport.Link;
 import java.util.function.BiConsumer;

@@ -11,13 +11,13 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.request.ErrorCode;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Permissions;
 import io.raftctl.server.http.RequiredRole;
-import io.raftctl.server.served.AccessControl;
-import io.raftctl.server.served.Credentials;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.Caller;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLSession;
@@ -83,7 +83,7 @@ public final class CallAccess implements ServerInterceptor {
       throw new RequestException(
           ErrorCode.DENIED,
           "this needs the role '" + role.text() + "'",
-          "use another certificate or token (docs/security.md)");
+          "use another certificate or token (docs/operate/security.md)");
     }
     return contextOf(client, permissions, method);
   }

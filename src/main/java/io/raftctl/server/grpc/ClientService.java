@@ -1,15 +1,15 @@
 package io.raftctl.server.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.OutcomeReply;
 import io.raftctl.proto.v1.OutcomeRequest;
-import io.raftctl.request.RequestId;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;

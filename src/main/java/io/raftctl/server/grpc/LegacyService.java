@@ -1,15 +1,15 @@
 package io.raftctl.server.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.CommandSize;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.legacy.ClientRequestArgs;
 import io.raftctl.proto.legacy.ClientRequestResult;
 import io.raftctl.proto.legacy.RpcGrpc;
-import io.raftctl.request.CommandSize;
-import io.raftctl.request.RequestId;
-import io.raftctl.server.served.Limits;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.Limits;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.session.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ThreadLocalRandom;

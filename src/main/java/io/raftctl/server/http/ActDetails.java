@@ -2,7 +2,7 @@ package io.raftctl.server.http;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.token.AccessToken;
 import java.util.List;
 import java.util.Map;

@@ -3,13 +3,13 @@ package io.raftctl.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.page.LoginPage;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Permissions;
-import io.raftctl.server.served.AccessControl;
-import io.raftctl.server.served.Credentials;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.RequestException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

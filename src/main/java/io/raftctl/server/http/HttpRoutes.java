@@ -1,5 +1,7 @@
 package io.raftctl.server.http;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.proto.v1.FaultsReply;
@@ -7,16 +9,14 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
-import io.raftctl.server.served.ClusterStatus;
-import io.raftctl.server.served.FaultControl;
-import io.raftctl.server.served.Limits;
-import io.raftctl.server.served.MemberRequest;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.RunningMembers;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ClusterStatus;
+import io.raftctl.service.FaultControl;
+import io.raftctl.service.Limits;
+import io.raftctl.service.MemberRequest;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.RunningMembers;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.snapshot.SnapshotHeader;
@@ -33,7 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The routes of the client port, as described in docs/http.md.
+/// The routes of the client port, as described in docs/use/http.md.
 ///
 /// Commands and reads are answered on the node's threads. Routes that wait for another node, for
 /// the disk or for time run on virtual threads.

@@ -7,6 +7,8 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonStringWriter;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.NodeStatus;
@@ -15,17 +17,15 @@ import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
-import io.raftctl.server.served.ClusterStatus;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ClusterStatus;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.transport.Address;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -133,7 +133,7 @@ public final class JsonText {
             .value("index", done.id().index())
             .value("term", done.id().term())
             .value("commitIndex", Math.max(status.commitIndex(), done.id().index()));
-    boolean leads = status.role().equals("leader");
+    boolean leads = status.leads();
     number(
         json,
         "leaderSilentMillis",

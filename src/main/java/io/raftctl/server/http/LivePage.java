@@ -5,7 +5,7 @@ import io.raftctl.page.ClusterPage;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.live.EventRequest;
 import io.raftctl.server.live.LiveEvents;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

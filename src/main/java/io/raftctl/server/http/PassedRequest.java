@@ -1,8 +1,8 @@
 package io.raftctl.server.http;
 
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.SingleRequest;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.SingleRequest;
+import io.raftctl.service.RequestException;
 import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import io.raftctl.server.served.Credentials;
+import io.raftctl.service.Credentials;
 import io.raftctl.transport.grpc.Caller;
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;

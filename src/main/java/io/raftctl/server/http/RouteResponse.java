@@ -1,6 +1,6 @@
 package io.raftctl.server.http;
 
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.raftctl.server.http;
 
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.raftctl.server.http;
 
-import io.raftctl.request.SingleRequest;
+import io.raftctl.api.SingleRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

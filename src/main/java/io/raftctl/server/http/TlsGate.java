@@ -9,8 +9,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Error;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.service.RequestException;
 import java.util.Arrays;
 import java.util.List;
 

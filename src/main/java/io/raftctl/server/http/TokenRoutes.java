@@ -3,18 +3,18 @@ package io.raftctl.server.http;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.request.RequestId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Permissions;
-import io.raftctl.server.served.ClusterStatus;
-import io.raftctl.server.served.PeerAdmin;
-import io.raftctl.server.served.RequestException;
-import io.raftctl.server.served.ServedNode;
+import io.raftctl.service.ClusterStatus;
+import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.AccessToken;
@@ -40,7 +40,7 @@ final class TokenRoutes {
   /// Answers `GET /v1/tokens`.
   void list(RouteRequest request, Consumer<RouteResponse> done) throws RequestException {
     NodeStatus now = served.node().status();
-    if (!now.role().equals("leader")) {
+    if (!now.leads()) {
       throw RequestException.notLeader(now.leader(), served.addressOf(now.leader()));
     }
     if (!served.node().hasCaughtUp()) {
@@ -143,7 +143,7 @@ final class TokenRoutes {
   /// Nodes of earlier releases cannot read tokens.
   private void requireAgreedFormat() throws RequestException {
     NodeStatus now = served.node().status();
-    if (!now.role().equals("leader")) {
+    if (!now.leads()) {
       throw RequestException.notLeader(now.leader(), served.addressOf(now.leader()));
     }
     if (now.members().formats() < FormatVersion.RELEASE_0_2) {

@@ -1,10 +1,10 @@
 package io.raftctl.server.live;
 
 import com.grack.nanojson.JsonArray;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.OutputStream;

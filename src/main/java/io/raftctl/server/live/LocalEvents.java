@@ -92,7 +92,7 @@ public final class LocalEvents implements EventSource {
     void addTo(List<Event> events, long atMicros) {
       NodeStatus status = node.status();
       // A new leader does not know all committed entries until it has caught up.
-      if (!status.role().equals("leader") || status.term() == reportedTerm || !node.hasCaughtUp()) {
+      if (!status.leads() || status.term() == reportedTerm || !node.hasCaughtUp()) {
         return;
       }
       reportedTerm = status.term();

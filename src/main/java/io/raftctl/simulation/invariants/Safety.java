@@ -1,5 +1,6 @@
 package io.raftctl.simulation.invariants;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -11,7 +12,6 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.raftctl.simulation.invariants;
 
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyChange;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.Result;
-import io.raftctl.statemachine.store.keyspace.StoreException;
-import io.raftctl.statemachine.store.keyspace.StoreException.Code;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.StoreException.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

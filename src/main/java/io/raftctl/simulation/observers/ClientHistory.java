@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of one world's clients and their answers, for a checker that knows nothing of this
-/// world (docs/histories.md).
+/// world (docs/test/histories.md).
 ///
 /// A write is one operation from its first attempt on, however often its client repeats it, because
 /// its session ensures that it happens once. Reads that may return old data are not included.

@@ -6,7 +6,7 @@
 /// [io.raftctl.simulation.script.Shrinker] removes parts of a failed run until nothing more can be
 /// removed.
 ///
-/// The text form of a script is a scenario (docs/scenarios.md).
+/// The text form of a script is a scenario (docs/test/scenarios.md).
 ///
 /// The package does not depend on running nodes.
 @NullMarked

@@ -9,7 +9,7 @@ import io.raftctl.statemachine.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// One JSON object a line in each direction. `docs/exec.md` defines them.
+/// One JSON object a line in each direction. `docs/use/exec.md` defines them.
 ///
 /// A command that is not UTF-8 is sent as `commandBase64`. An answer must be an object with the
 /// fields for its request; unknown fields are ignored.

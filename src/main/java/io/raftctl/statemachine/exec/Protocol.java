@@ -1,6 +1,7 @@
 package io.raftctl.statemachine.exec;
 
-/// The protocol between a node and its program. `docs/exec.md` explains it for authors of programs.
+/// The protocol between a node and its program. `docs/use/exec.md` explains it for authors of
+/// programs.
 public enum Protocol {
   /// One line for each command, one line for each reply.
   LINES,

@@ -1,6 +1,6 @@
 package io.raftctl.statemachine.session;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 
 /// The information about a request in a session's entry, in addition to the command.
 ///

@@ -1,6 +1,6 @@
 package io.raftctl.statemachine.session;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.token.TokenChange;
 
 /// The content of a command entry.

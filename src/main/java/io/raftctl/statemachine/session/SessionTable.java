@@ -1,6 +1,6 @@
 package io.raftctl.statemachine.session;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;

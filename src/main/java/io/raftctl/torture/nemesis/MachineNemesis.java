@@ -1,12 +1,12 @@
 package io.raftctl.torture.nemesis;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.MachineFaultsClient.FaultEffects;
-import io.raftctl.request.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package io.raftctl.torture.nemesis;
 
+import io.raftctl.api.Members;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
-import io.raftctl.observation.Observation;
-import io.raftctl.request.Members;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

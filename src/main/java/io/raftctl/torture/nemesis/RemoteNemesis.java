@@ -1,9 +1,9 @@
 package io.raftctl.torture.nemesis;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.MachineFaultsClient;
-import io.raftctl.observation.Observation;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;

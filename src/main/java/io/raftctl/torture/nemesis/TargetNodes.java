@@ -1,6 +1,6 @@
 package io.raftctl.torture.nemesis;
 
-import io.raftctl.observation.Observation;
+import io.raftctl.api.Observation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftctl.torture.watch;
 
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,14 +1,14 @@
 package io.raftctl.torture.watch;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.raftctl.torture.watch;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -7,11 +8,10 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.wire.Deadline;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,17 +1,17 @@
 package io.raftctl.torture.workload;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Operation.Result;
 import io.raftctl.linearizability.Value;
-import io.raftctl.request.ErrorCode;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.Request;
-import io.raftctl.statemachine.store.keyspace.Result.Range;
-import io.raftctl.statemachine.store.keyspace.Result.Txn;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result.Range;
+import io.raftctl.store.keyspace.Result.Txn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

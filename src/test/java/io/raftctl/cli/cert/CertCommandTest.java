@@ -65,7 +65,7 @@ class CertCommandTest {
         .endsWith("taken is a file; choose another --dir\n");
   }
 
-  /// docs/security.md says to keep the key elsewhere. All nodes trust the certificate.
+  /// docs/operate/security.md says to keep the key elsewhere. All nodes trust the certificate.
   @Test
   void authorityWhoseKeyIsElsewhereIsNotReplaced() throws Exception {
     run("cert init");

@@ -2,12 +2,12 @@ package io.raftctl.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.client.Problem;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;

@@ -3,6 +3,7 @@ package io.raftctl.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.NodeProcesses;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs a cluster with the command lines of etcd, and operates it by `etcdctl`.
+@EndToEnd
 class EtcdCommandEndToEndTest {
   private static final String INITIAL_URL = "--initial-advertise-peer-urls=";
 

@@ -3,6 +3,7 @@ package io.raftctl.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `with-cluster` as a process. After each test, neither a node nor its data may be left.
+@EndToEnd
 class WithClusterEndToEndTest {
   @TempDir private Path folder;
   private Path temporary;

@@ -12,6 +12,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `get`, `keys`, `put` and `del` against a node. Each test has keys of its own.
+@Slow
 class KeyCommandsTest {
   @TempDir private static Path folder;
 

@@ -16,8 +16,9 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.statemachine.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /// Runs `lock` and `elect` against a node. Each test has a lock of its own.
+@Slow
 class LockCommandTest {
   @TempDir private static Path folder;
 

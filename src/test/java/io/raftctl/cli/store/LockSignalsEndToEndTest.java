@@ -3,6 +3,7 @@ package io.raftctl.cli.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun.Order;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends signals to `lock`. None of them may leave its command running without the lock.
 @EnabledOnOs(OS.LINUX)
+@EndToEnd
 class LockSignalsEndToEndTest {
   private static final String SCRIPT =
       """

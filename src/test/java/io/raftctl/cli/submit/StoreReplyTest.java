@@ -2,12 +2,12 @@ package io.raftctl.cli.submit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.Done;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.store.keyspace.Result;
-import io.raftctl.statemachine.store.keyspace.ResultFormat;
-import io.raftctl.statemachine.store.keyspace.StoreException;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.ResultFormat;
+import io.raftctl.store.keyspace.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

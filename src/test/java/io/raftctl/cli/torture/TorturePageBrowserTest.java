@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonParserException;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import io.raftctl.torture.Evidence;
 import io.raftctl.torture.Round;
 import io.raftctl.torture.TorturePlan;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 
 /// The report of `torture` in a real browser.
+@Slow
 class TorturePageBrowserTest {
   private static final long SECOND = 1_000_000_000;
   private static final String MARKUP = "</script><b>lost</b>";

@@ -3,16 +3,17 @@ package io.raftctl.client.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.Problem;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.client.stream.ScriptedStreamNode.Received;
 import io.raftctl.client.wire.Endpoint;
-import io.raftctl.request.ErrorCode;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class StreamClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -2,10 +2,10 @@ package io.raftctl.cluster.observed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.observation.NodeReport;
-import io.raftctl.observation.Observation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

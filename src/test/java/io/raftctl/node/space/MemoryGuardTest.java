@@ -2,13 +2,13 @@ package io.raftctl.node.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.NodeId;
-import io.raftctl.request.RequestId;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.store.KeyValueStore;
+import io.raftctl.store.KeyValueStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

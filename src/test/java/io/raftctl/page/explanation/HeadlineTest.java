@@ -10,6 +10,7 @@ import io.raftctl.events.Event;
 import io.raftctl.events.EventParser;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The headline tells whether writes work. The page and `raftctl explain` show the same one.
+@Slow
 class HeadlineTest {
   private static final String SHOWN =
       """

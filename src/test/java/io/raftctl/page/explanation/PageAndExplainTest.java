@@ -19,6 +19,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.scenario.BuiltInScenarios;
 import io.raftctl.testing.Browser;
 import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The script of a page and `raftctl explain` give the same sentences for the same recording, and
 /// the same state of each node at each moment. `EventsTest` compares these states with the nodes.
+@Slow
 class PageAndExplainTest {
   /// Defines the texts of the page as functions, in the form of [#moment] and [#cards].
   private static final String TEXTS =

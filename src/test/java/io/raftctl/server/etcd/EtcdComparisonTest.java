@@ -29,6 +29,7 @@ import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same requests to an etcd with one node and to a cluster of three nodes of raftctl.
 /// Both must give the same replies and errors.
+@Slow
 class EtcdComparisonTest {
   /// The same for all tests, because each begins with the keys that the one before has left.
   private static final long SEED =

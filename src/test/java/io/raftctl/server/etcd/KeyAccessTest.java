@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Permissions;
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

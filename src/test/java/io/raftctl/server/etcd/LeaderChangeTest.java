@@ -23,6 +23,7 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class LeaderChangeTest {
   @TempDir private Path folder;
 

@@ -10,7 +10,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.statemachine.store.keyspace.Request;
+import io.raftctl.store.keyspace.Request;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

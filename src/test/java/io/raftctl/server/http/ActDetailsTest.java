@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.security.Tokens;
-import io.raftctl.server.served.Credentials;
+import io.raftctl.service.Credentials;
 import org.junit.jupiter.api.Test;
 
 class ActDetailsTest {

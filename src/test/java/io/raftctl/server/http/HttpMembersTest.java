@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The routes for members of docs/http.md, used by a client.
+/// The routes for members of docs/use/http.md, used by a client.
 class HttpMembersTest {
   private TestServer server;
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.request.RequestId;
 import io.raftctl.server.TestServer;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The routes of docs/http.md, used by a client.
+/// The routes of docs/use/http.md, used by a client.
 class HttpRoutesTest {
   private TestServer server;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
-import io.raftctl.server.served.Credentials;
+import io.raftctl.service.Credentials;
 import org.junit.jupiter.api.Test;
 
 class RouteRequestTest {

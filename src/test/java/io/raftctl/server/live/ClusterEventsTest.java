@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// One reader of the events of several nodes.
+@Slow
 class ClusterEventsTest {
   private static final long EVENTS_MAX = 10_000;
 

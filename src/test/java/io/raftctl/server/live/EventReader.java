@@ -3,7 +3,7 @@ package io.raftctl.server.live;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
-import io.raftctl.request.SingleRequest;
+import io.raftctl.api.SingleRequest;
 import io.raftctl.transport.Address;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real nodes report their events to readers.
+@Slow
 class LiveEventsTest {
   private static final Map<String, String> FIELDS =
       Map.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, used with the keyboard only.
+@Slow
 class LivePageBrowserTest {
   /// Long enough to write to a leader that was cut off, before it stops leading.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
+import io.raftctl.api.RequestId;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.page.LoginPage;
-import io.raftctl.request.RequestId;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.PortTls;
@@ -17,6 +17,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, with events and answers that the test chooses.
+@Slow
 class ScriptedPageBrowserTest {
   private static final long MINUTE = 60_000_000;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Real nodes and an operator run in separate network namespaces, and the packets between them are
 /// dropped.
+@EndToEnd
 class PacketBlockEndToEndTest {
   private static final String PEERS = "1=10.213.77.1:8080,2=10.213.77.2:8080,3=10.213.77.3:8080";
   private static final int OPERATOR = 5;

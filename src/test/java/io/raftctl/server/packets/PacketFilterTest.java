@@ -8,6 +8,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Namespaces;
+import io.raftctl.testing.Slow;
 import io.raftctl.transport.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class PacketFilterTest {
   @Test
   void ruleNameIsValidForBothTools() {

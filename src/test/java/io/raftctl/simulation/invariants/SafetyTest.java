@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
@@ -18,7 +19,6 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.request.RequestId;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;

@@ -2,9 +2,9 @@ package io.raftctl.simulation.invariants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.statemachine.store.keyspace.Bytes;
-import io.raftctl.statemachine.store.keyspace.KeyRange;
-import io.raftctl.statemachine.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
 import org.junit.jupiter.api.Test;
 
 class StoreModelTest {

@@ -8,6 +8,7 @@ import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class ExecMachineTest {
   private static final Path COUNTERS =
       Path.of(System.getProperty("raftctl.basedir", "."), "docs/examples/counters.py")

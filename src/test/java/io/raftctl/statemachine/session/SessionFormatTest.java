@@ -3,7 +3,7 @@ package io.raftctl.statemachine.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.request.RequestId;
+import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import java.io.ByteArrayInputStream;

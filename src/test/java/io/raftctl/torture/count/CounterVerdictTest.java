@@ -2,9 +2,9 @@ package io.raftctl.torture.count;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.RequestStatus;
-import io.raftctl.request.RequestId;
 import org.junit.jupiter.api.Test;
 
 /// Checks counters with known errors.

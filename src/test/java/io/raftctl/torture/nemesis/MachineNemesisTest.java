@@ -2,12 +2,12 @@ package io.raftctl.torture.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
 import io.raftctl.cluster.MachineFaultsClient;
-import io.raftctl.observation.Observation;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;

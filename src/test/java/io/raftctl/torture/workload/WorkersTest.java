@@ -17,6 +17,7 @@ import io.raftctl.linearizability.format.HistoryLines;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Runs the workloads on a real node. Some tests delete an object to simulate lost data.
+@Slow
 class WorkersTest {
   private static final String PREFIX = "t-";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

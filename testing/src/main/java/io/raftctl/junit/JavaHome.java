@@ -26,7 +26,7 @@ record JavaHome(Path folder, String version) {
       List.of("", "Contents/Home", "libexec/openjdk.jdk/Contents/Home");
 
   /// Finds a Java for the nodes, in nearly the same places as the launcher `raftctl`
-  /// (docs/building.md). The Java of the tests comes before those in the usual folders.
+  /// (docs/develop/building.md). The Java of the tests comes before those in the usual folders.
   ///
   /// @throws IllegalStateException if there is none
   static JavaHome find(Path jar, Map<String, String> environment) {

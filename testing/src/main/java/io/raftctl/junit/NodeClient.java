@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Requests to a node (docs/http.md).
+/// Requests to a node (docs/use/http.md).
 final class NodeClient {
   private static final int CONNECT_MILLIS = 1000;
 

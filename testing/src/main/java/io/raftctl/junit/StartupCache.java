@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /// The AOT cache of the JVM, with which a node starts in half of the time.
 ///
-/// The launcher `raftctl` uses the same cache for the same jar and Java (docs/building.md). If
-/// there is none, the first use trains one in the background.
+/// The launcher `raftctl` uses the same cache for the same jar and Java (docs/develop/building.md).
+/// If there is none, the first use trains one in the background.
 record StartupCache(Path jar, JavaHome java, Map<String, String> environment) {
   /// Only one process trains. All its files are in its lock, which is a folder. The lock of a
   /// training that failed or was killed prevents another attempt for five minutes.

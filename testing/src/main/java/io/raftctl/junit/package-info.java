@@ -1,4 +1,4 @@
-/// A cluster for the JUnit tests of other projects (docs/testing.md).
+/// A cluster for the JUnit tests of other projects (docs/test/testing.md).
 ///
 /// ```
 /// RaftctlCluster -> StartedNodes -> RaftctlNode -> a process of raftctl.jar

@@ -8,7 +8,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.server.served.RequestException;
+import io.raftctl.service.RequestException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,0 +1,30 @@
+package io.raftctl.api;
+
+import java.time.Duration;
+
+/// The sizes of commands.
+///
+/// Nodes refuse larger commands, and clients do not send them. Requests share a stream and are sent
+/// in batches. A batch above the message limit would end the stream for all of them.
+public final class CommandSize {
+  /// The largest command, in bytes.
+  public static final int BYTES_MAX = 1 << 20;
+
+  /// A new connection carries this much in two round trips.
+  public static final int SMALL_BYTES_MAX = 32 << 10;
+
+  private CommandSize() {}
+
+  /// The additional time that a client gives a large command on a new connection. TCP starts
+  /// slowly: each doubling of the size takes a round trip to the leader, and another one from there
+  /// to a follower. Another try would not help, because it begins with a new connection again.
+  ///
+  /// @param setUp the time of two round trips
+  public static Duration slowStart(int commandBytes, Duration setUp) {
+    int doublings = 0;
+    for (long bytes = SMALL_BYTES_MAX; bytes < commandBytes; bytes *= 2) {
+      doublings++;
+    }
+    return setUp.multipliedBy(doublings);
+  }
+}

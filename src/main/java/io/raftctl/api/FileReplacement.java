@@ -1,0 +1,142 @@
+package io.raftctl.api;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// The new content of a file, which takes the place of the old content in one step.
+///
+/// The content is written to a temporary file beside the old one. The temporary file has a name of
+/// its own, because several processes can write the same file at once. It is deleted if the content
+/// stays incomplete, also if a signal ends this process. An interrupted thread can write the file
+/// too. A symbolic link stays a link: the file behind it is replaced, or created.
+public final class FileReplacement implements AutoCloseable {
+  /// The limit of Linux.
+  private static final int LINKS_MAX = 40;
+
+  private final Path target;
+  private final Path temporary;
+
+  /// Not a channel: an interrupt would close it.
+  private final FileOutputStream content;
+
+  private final Thread atExit;
+
+  private FileReplacement(Path target, Path temporary, FileOutputStream content, Thread atExit) {
+    this.target = target;
+    this.temporary = temporary;
+    this.content = content;
+    this.atExit = atExit;
+  }
+
+  /// Begins the new content of a file. Only its owner can read the new file.
+  public static FileReplacement of(Path file) throws IOException {
+    return begin(file, PrivateFiles.FILE);
+  }
+
+  /// The same for a file without users' values, which gets the usual permissions.
+  public static FileReplacement ofPublic(Path file) throws IOException {
+    return begin(file);
+  }
+
+  private static FileReplacement begin(Path file, FileAttribute<?>... attributes)
+      throws IOException {
+    Path target = behindLinks(file);
+    String own = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    Path temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
+    Files.createFile(temporary, attributes); // Unlike the next line, it tells why it fails.
+    FileOutputStream content = new FileOutputStream(temporary.toFile());
+    Thread atExit = new Thread(() -> deleteQuietly(temporary), "end of " + temporary);
+    try {
+      Runtime.getRuntime().addShutdownHook(atExit);
+    } catch (IllegalStateException e) {
+      content.close();
+      Files.delete(temporary);
+      throw new IOException("this process is ending", e);
+    }
+    return new FileReplacement(target, temporary, content, atExit);
+  }
+
+  /// The file to which a symbolic link leads, which may be missing; otherwise the file itself.
+  public static Path behindLinks(Path file) throws IOException {
+    Path at = file.toAbsolutePath();
+    for (int links = 0; Files.isSymbolicLink(at); links++) {
+      if (links == LINKS_MAX) {
+        throw new FileSystemLoopException(file.toString());
+      }
+      at = at.resolveSibling(Files.readSymbolicLink(at));
+    }
+    return at;
+  }
+
+  private static void deleteQuietly(Path temporary) {
+    try {
+      Files.deleteIfExists(temporary);
+    } catch (IOException e) {
+      // The process is ending, so it reports nothing more.
+    }
+  }
+
+  /// Takes the new content. Unbuffered.
+  public OutputStream content() {
+    return content;
+  }
+
+  /// Replaces the old content. The file gets no permission that it did not have.
+  public void finish() throws IOException {
+    content.close();
+    if (Files.exists(target)) {
+      PrivateFiles.limit(temporary, Files.getPosixFilePermissions(target));
+    }
+    Files.move(
+        temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /// The same, in such a way that a power failure afterwards cannot undo it.
+  public void finishDurably() throws IOException {
+    content.getFD().sync();
+    finish();
+    syncFolder(); // Otherwise a power failure could undo the rename.
+  }
+
+  /// Only a channel can sync a folder. If an interrupt closes the channel, another one is opened.
+  private void syncFolder() throws IOException {
+    boolean interrupted = Thread.interrupted();
+    try (FileChannel folder = FileChannel.open(target.resolveSibling("."))) {
+      folder.force(true);
+    } catch (ClosedByInterruptException e) {
+      syncFolder();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Deletes the new content unless it has replaced the old one.
+  @Override
+  public void close() throws IOException {
+    try {
+      content.close();
+    } finally {
+      Files.deleteIfExists(temporary);
+      removeHook();
+    }
+  }
+
+  private void removeHook() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(atExit);
+    } catch (IllegalStateException e) {
+      // The process is ending, and the hook runs.
+    }
+  }
+}

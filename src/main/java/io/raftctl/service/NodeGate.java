@@ -1,0 +1,179 @@
+package io.raftctl.service;
+
+import io.raftctl.api.RequestId;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeCounters;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.Entry;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.statemachine.token.TokenTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Answers requests in place of the node until the node has started. The ports are bound before the
+/// data directory is opened, so requests may arrive earlier.
+public final class NodeGate implements Node {
+  private static final Answer STARTING = new Answer.Unavailable("the node is starting");
+
+  private final NodeId id;
+  private final NodeCounters none = new NodeCounters();
+  private volatile @Nullable Node node;
+
+  public NodeGate(NodeId id) {
+    this.id = id;
+  }
+
+  public void open(Node started) {
+    node = started;
+  }
+
+  @Override
+  public void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done) {
+    Node there = node;
+    if (there == null) {
+      done.accept(STARTING);
+    } else {
+      there.submit(command, timeout, done);
+    }
+  }
+
+  @Override
+  public void ask(RequestId id, long since, Duration timeout, Consumer<? super Answer> done) {
+    Node there = node;
+    if (there == null) {
+      done.accept(STARTING);
+    } else {
+      there.ask(id, since, timeout, done);
+    }
+  }
+
+  @Override
+  public void read(
+      byte[] command,
+      Consistency consistency,
+      Duration timeout,
+      Runnable delayed,
+      Consumer<? super Answer> done) {
+    Node there = node;
+    if (there == null) {
+      done.accept(STARTING);
+    } else {
+      there.read(command, consistency, timeout, delayed, done);
+    }
+  }
+
+  @Override
+  public void transfer(@Nullable NodeId target, Duration timeout, Consumer<? super Answer> done) {
+    Node there = node;
+    if (there == null) {
+      done.accept(STARTING);
+    } else {
+      there.transfer(target, timeout, done);
+    }
+  }
+
+  @Override
+  public void change(
+      Configuration before,
+      MembershipChange change,
+      Duration timeout,
+      Consumer<? super Answer> done) {
+    Node there = node;
+    if (there == null) {
+      done.accept(STARTING);
+    } else {
+      there.change(before, change, timeout, done);
+    }
+  }
+
+  @Override
+  public void state(
+      Duration timeout, Consumer<? super AppliedState> done, Consumer<? super Answer> failed) {
+    Node there = node;
+    if (there == null) {
+      failed.accept(STARTING);
+    } else {
+      there.state(timeout, done, failed);
+    }
+  }
+
+  @Override
+  public void receive(Input.Received message) {
+    Node there = node;
+    if (there != null) {
+      there.receive(message);
+    }
+  }
+
+  @Override
+  public NodeStatus status() {
+    Node there = node;
+    return there == null ? NodeStatus.starting(id) : there.status();
+  }
+
+  @Override
+  public NodeClock clock() {
+    Node there = node;
+    return there == null ? NodeClock.SYSTEM : there.clock();
+  }
+
+  @Override
+  public @Nullable String halted() {
+    Node there = node;
+    return there == null ? null : there.halted();
+  }
+
+  @Override
+  public NodeCounters counters() {
+    Node there = node;
+    return there == null ? none : there.counters();
+  }
+
+  @Override
+  public List<Entry> committed(long from) {
+    Node there = node;
+    return there == null ? List.of() : there.committed(from);
+  }
+
+  @Override
+  public @Nullable Boolean applied(long index) {
+    Node there = node;
+    return there == null ? null : there.applied(index);
+  }
+
+  @Override
+  public TokenTable tokens() {
+    Node there = node;
+    return there == null ? TokenTable.EMPTY : there.tokens();
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    Node there = node;
+    return there != null && there.hasCaughtUp();
+  }
+
+  @Override
+  public boolean hasCaughtUpOnce() {
+    Node there = node;
+    return there != null && there.hasCaughtUpOnce();
+  }
+
+  @Override
+  public void close() {
+    Node there = node;
+    if (there != null) {
+      there.close();
+    }
+  }
+}

@@ -1,0 +1,351 @@
+package io.raftctl.store;
+
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.StateMachine;
+import io.raftctl.store.StoreCommand.Cas;
+import io.raftctl.store.StoreCommand.Del;
+import io.raftctl.store.StoreCommand.Get;
+import io.raftctl.store.StoreCommand.Incr;
+import io.raftctl.store.StoreCommand.Keys;
+import io.raftctl.store.StoreCommand.NotUnderstood;
+import io.raftctl.store.StoreCommand.Put;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.LongDeletion;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.ResultFormat;
+import io.raftctl.store.keyspace.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Keys and values. They are bytes; the commands in text form read and write them as UTF-8.
+///
+/// | command | reply | negative reply |
+/// |---|---|---|
+/// | `put K V` | `OK` | |
+/// | `get K` | the value | `(not found)` |
+/// | `del K` | `OK` | `(not found)` |
+/// | `cas K OLD NEW` | `OK`: it was OLD and is NEW | the current value, or `(not found)` |
+/// | `incr K [N]` | the new number; a missing key is 0 | the reason: no number, or over 64 bits |
+/// | `keys [PREFIX]` | the keys that start with PREFIX, sorted, one a line | |
+/// | anything else | | `not understood: …` |
+///
+/// A negative reply leaves the state unchanged. `put` takes the rest of the line as the value,
+/// including blanks and quotes. If the rest is exactly one quoted word, the value is its content.
+/// Everything else is words as in [CommandText]. In the reply of `keys` each key is quoted as in a
+/// command, so that even a key with a line break stays on its line.
+///
+/// Once all members of the cluster understand revisions, the store also takes requests in the
+/// format of [RequestFormat]. They work on the same keys, and each write makes one revision.
+///
+/// The thread that applies the log replaces the state with each write. The state itself is
+/// immutable ([KeySpace]), so a snapshot of it can be written while writes continue.
+public final class KeyValueStore implements StateMachine {
+  /// The reply for a key that does not exist.
+  public static final String MISSING = "(not found)";
+
+  private static final Reply OK = Reply.ok("OK");
+  private static final Reply NOT_FOUND = Reply.no(MISSING);
+
+  /// The longest reply to a committed `keys`: each node produces the reply between two heartbeats
+  /// and stores it in the session.
+  private static final int COMMITTED_KEYS_CHARS_MAX = 256 << 10;
+
+  /// A longer value is decoded after the turn that reads it, because a turn may answer thousands of
+  /// reads.
+  private static final int SHORT_VALUE_BYTES = 16 << 10;
+
+  /// The largest result of a request in the log, by [Result#bytes]. Each node encodes it between
+  /// two heartbeats. The limit is part of the replicated state machine.
+  private static final long RESULT_BYTES_MAX = 10 << 20;
+
+  private final long quotaBytes;
+  private volatile KeySpace space = KeySpace.EMPTY;
+
+  /// Whether a write was refused because of the quota, and a tenth of the quota has not become free
+  /// since then.
+  private volatile boolean quotaReached;
+
+  private volatile Runnable onChange = () -> {};
+
+  /// The deletion that [#prepare] has begun for the next command; null if that command needs no
+  /// preparation. Owned by the thread that applies the log.
+  private @Nullable LongDeletion prepared;
+
+  /// A store whose size only the heap limits.
+  public KeyValueStore() {
+    this(Long.MAX_VALUE);
+  }
+
+  /// @param quotaBytes the size, by [KeySpace#bytes], from which on the store takes only deletions
+  ///   and compactions
+  public KeyValueStore(long quotaBytes) {
+    this.quotaBytes = quotaBytes;
+  }
+
+  @Override
+  public int quotaPermille() {
+    int used = (int) Math.min(1000, 1000.0 * space.bytes() / quotaBytes);
+    quotaReached &= used >= 900;
+    return quotaReached ? 1000 : used;
+  }
+
+  /// Whether the quota has room for a command.
+  public boolean hasRoomFor(byte[] command) {
+    return space.bytes() + command.length <= quotaBytes || frees(command);
+  }
+
+  /// Whether the leader must refuse a command because the quota has no room for it. If so, the
+  /// quota counts as used until a tenth of it is free, so that clients do not fill it with ever
+  /// smaller writes.
+  public boolean exceedsQuota(byte[] command) {
+    boolean exceeds = !hasRoomFor(command);
+    quotaReached |= exceeds;
+    return exceeds;
+  }
+
+  @Override
+  public Reply apply(long index, byte[] command) {
+    if (space.hasRevisions() && RequestFormat.isRequest(command)) {
+      return run(command);
+    }
+    return switch (StoreCommand.parse(command)) {
+      case Put put -> put(put);
+      case Get get -> get(get);
+      case Del del -> del(del);
+      case Cas cas -> cas(cas);
+      case Incr incr -> incr(incr);
+      case Keys keys -> Reply.ok(String.join("", keys(keys.prefix())));
+      case NotUnderstood no -> notUnderstood(no.why());
+    };
+  }
+
+  @Override
+  public boolean prepare(byte[] command) {
+    if (!RequestFormat.isRequest(command)
+        || !RequestFormat.mayNeedSteps(command)
+        || !space.hasRevisions()) {
+      return true; // Only deletions take long.
+    }
+    try {
+      Request request = RequestFormat.decode(command);
+      if (prepared == null || !prepared.belongsTo(space, request)) {
+        prepared = LongDeletion.of(space, request);
+      }
+      return prepared == null || prepared.advance();
+    } catch (StoreException | IOException e) {
+      return true; // The command will fail in the same way.
+    }
+  }
+
+  private Reply run(byte[] command) {
+    try {
+      Request request = RequestFormat.decode(command);
+      KeySpace.Applied applied =
+          prepared != null && prepared.belongsTo(space, request)
+              ? prepared.finish()
+              : space.apply(request);
+      prepared = null;
+      if (applied.result().bytes() > RESULT_BYTES_MAX) {
+        throw new StoreException(StoreException.Code.RESULT_TOO_LARGE);
+      }
+      Reply reply = ResultFormat.encode(applied.result());
+      replace(applied.next());
+      return reply;
+    } catch (StoreException e) {
+      return ResultFormat.encode(e);
+    } catch (IOException e) {
+      return notUnderstood("the request cannot be read");
+    }
+  }
+
+  /// All keys with their revisions; null until all members of the cluster understand revisions. It
+  /// never changes, and any thread may read it.
+  public @Nullable KeySpace keySpace() {
+    KeySpace now = space;
+    return now.hasRevisions() ? now : null;
+  }
+
+  /// Calls the listener after each change of the keys, on the thread that applies the log. So it
+  /// must return at once. It replaces an earlier listener.
+  public void onChange(Runnable listener) {
+    onChange = listener;
+  }
+
+  private void replace(KeySpace next) {
+    space = next;
+    onChange.run();
+  }
+
+  @Override
+  public void beginRevisions() {
+    replace(space.withRevisions());
+  }
+
+  @Override
+  public void beginRestored(long revision) {
+    KeySpace renewed = space.withRenewedLeases();
+    replace(revision == 0 ? renewed : renewed.raisedTo(revision));
+  }
+
+  @Override
+  public Reply query(byte[] command) {
+    return switch (StoreCommand.parse(command)) {
+      case Get get -> read(get);
+      case Keys keys -> Reply.madeLater(keys(keys.prefix()));
+      case Put _, Del _, Cas _, Incr _ ->
+          notUnderstood("this command writes, and a query only reads; submit it");
+      case NotUnderstood no -> notUnderstood(no.why());
+    };
+  }
+
+  @Override
+  public @Nullable String reasonToRefuse(byte[] command) {
+    if (!StoreCommand.mayBeKeys(command) || !(StoreCommand.parse(command) instanceof Keys keys)) {
+      return null;
+    }
+    return isTooLong(keys) ? "the list of keys is too long for a command in the log" : null;
+  }
+
+  private boolean isTooLong(Keys keys) {
+    // Each key has a character at least, and a line break. So the text of millions of keys need not
+    // be made.
+    int count = space.pairs(KeyRange.prefix(Bytes.of(keys.prefix()))).size();
+    if (count > COMMITTED_KEYS_CHARS_MAX / 2) {
+      return true;
+    }
+    long chars = 0;
+    for (String piece : keys(keys.prefix())) {
+      chars += piece.length();
+      if (chars > COMMITTED_KEYS_CHARS_MAX) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether a command would read and change too many keys between two heartbeats. Servers refuse
+  /// it before it enters the log.
+  public boolean usesTooManyKeys(byte[] command) {
+    KeySpace now = space;
+    if (!RequestFormat.isRequest(command) || !now.hasRevisions()) {
+      return false;
+    }
+    try {
+      return now.keysAtOnce(RequestFormat.decode(command)) > KeySpace.KEYS_AT_ONCE_MAX;
+    } catch (IOException e) {
+      return false; // The command will fail in the same way.
+    }
+  }
+
+  /// Whether a command uses only keys that begin with a prefix. A command that is not understood
+  /// uses no keys.
+  public static boolean usesOnly(String prefix, byte[] command) {
+    if (RequestFormat.isRequest(command)) {
+      return RequestFormat.usesOnly(Bytes.of(prefix), command);
+    }
+    return switch (StoreCommand.parse(command)) {
+      case Put put -> put.key().startsWith(prefix);
+      case Get get -> get.key().startsWith(prefix);
+      case Del del -> del.key().startsWith(prefix);
+      case Cas cas -> cas.key().startsWith(prefix);
+      case Incr incr -> incr.key().startsWith(prefix);
+      case Keys keys -> keys.prefix().startsWith(prefix);
+      case NotUnderstood _ -> true;
+    };
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return RequestFormat.isRequest(command)
+        ? RequestFormat.frees(command)
+        : StoreCommand.parse(command) instanceof Del;
+  }
+
+  @Override
+  public State state() {
+    return new StoreState(space);
+  }
+
+  @Override
+  public State read(InputStream written) throws IOException {
+    return StoreState.read(written);
+  }
+
+  @Override
+  public void restore(State state) {
+    replace(((StoreState) state).space());
+    prepared = null;
+  }
+
+  private KeysReply keys(String prefix) {
+    return new KeysReply(new StoreState(space), prefix);
+  }
+
+  private void set(String key, String value) {
+    replace(space.put(Bytes.of(key), Bytes.of(value)));
+  }
+
+  private Reply put(Put put) {
+    set(put.key(), put.value());
+    return OK;
+  }
+
+  private Reply del(Del del) {
+    Bytes key = Bytes.of(del.key());
+    if (space.get(key) == null) {
+      return NOT_FOUND;
+    }
+    replace(space.delete(key));
+    return OK;
+  }
+
+  private Reply get(Get get) {
+    KeyValue pair = space.get(Bytes.of(get.key()));
+    return pair == null ? NOT_FOUND : Reply.ok(pair.value().text());
+  }
+
+  private Reply read(Get get) {
+    KeyValue pair = space.get(Bytes.of(get.key()));
+    return pair != null && pair.value().length() > SHORT_VALUE_BYTES
+        ? Reply.madeLater(new ValueReply(pair.value()))
+        : get(get);
+  }
+
+  private Reply cas(Cas cas) {
+    KeyValue pair = space.get(Bytes.of(cas.key()));
+    if (pair == null) {
+      return NOT_FOUND;
+    }
+    if (!pair.value().equals(Bytes.of(cas.expected()))) {
+      return Reply.no(pair.value().text());
+    }
+    set(cas.key(), cas.value());
+    return OK;
+  }
+
+  private Reply incr(Incr incr) {
+    KeyValue pair = space.get(Bytes.of(incr.key()));
+    String value = pair == null ? "0" : pair.value().text();
+    Long number = StoreCommand.number(value);
+    if (number == null) {
+      return Reply.no("not a number: " + incr.key() + " holds '" + value + "'");
+    }
+    try {
+      String sum = Long.toString(Math.addExact(number, incr.by()));
+      set(incr.key(), sum);
+      return Reply.ok(sum);
+    } catch (ArithmeticException e) {
+      return Reply.no("too large: " + number + " and " + incr.by() + " need more than 64 bits");
+    }
+  }
+
+  private static Reply notUnderstood(String why) {
+    return Reply.no("not understood: " + why);
+  }
+}

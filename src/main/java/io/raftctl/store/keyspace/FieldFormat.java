@@ -1,0 +1,122 @@
+package io.raftctl.store.keyspace;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The parts that the formats of requests, results and key spaces share. Numbers are big-endian.
+///
+/// ```
+/// bytes   length (4)  content
+/// list    count (4)  element …
+/// number  7 bits in each byte, the lowest first; the highest bit is set if more follow
+/// pair    new (1)  key (bytes)  value (bytes)  modRevision (number)
+///         if new is 0: createRevision (number)  version (number)  lease (number)
+/// ```
+final class FieldFormat {
+  private FieldFormat() {}
+
+  @FunctionalInterface
+  interface Writer<T> {
+    void write(T element, DataOutputStream out) throws IOException;
+  }
+
+  @FunctionalInterface
+  interface Reader<T> {
+    T read(DataInputStream in) throws IOException;
+  }
+
+  static void write(Bytes bytes, DataOutputStream out) throws IOException {
+    out.writeInt(bytes.length());
+    bytes.writeTo(out);
+  }
+
+  static Bytes bytes(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    byte[] content = in.readNBytes(Math.max(0, length));
+    require(content.length == length);
+    return Bytes.wrap(content);
+  }
+
+  static <T> void write(List<? extends T> list, DataOutputStream out, Writer<T> each)
+      throws IOException {
+    out.writeInt(list.size());
+    for (T element : list) {
+      each.write(element, out);
+    }
+  }
+
+  /// Reads a list. Its count reserves no memory, because damaged bytes may contain a huge count.
+  static <T> List<T> list(DataInputStream in, Reader<T> each) throws IOException {
+    int count = in.readInt();
+    require(count >= 0);
+    List<T> list = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      list.add(each.read(in));
+    }
+    return list;
+  }
+
+  static void write(KeyValue pair, DataOutputStream out) throws IOException {
+    out.writeBoolean(pair.isNew());
+    write(pair.key(), out);
+    write(pair.value(), out);
+    writeNumber(pair.modRevision(), out);
+    if (!pair.isNew()) {
+      writeNumber(pair.createRevision(), out);
+      writeNumber(pair.version(), out);
+      writeNumber(pair.lease(), out);
+    }
+  }
+
+  static KeyValue pair(DataInputStream in) throws IOException {
+    boolean isNew = in.readBoolean();
+    Bytes key = bytes(in);
+    Bytes value = bytes(in);
+    long revision = number(in);
+    return isNew
+        ? KeyValue.of(key, value, revision, revision, 1, 0)
+        : KeyValue.of(key, value, number(in), revision, number(in), number(in));
+  }
+
+  /// Writes a number in few bytes if it is small and not negative.
+  static void writeNumber(long number, DataOutputStream out) throws IOException {
+    long left = number;
+    while ((left & ~0x7fL) != 0) {
+      out.writeByte((int) (left & 0x7f) | 0x80);
+      left >>>= 7;
+    }
+    out.writeByte((int) left);
+  }
+
+  static long number(DataInputStream in) throws IOException {
+    long number = 0;
+    for (int shift = 0; shift < Long.SIZE; shift += 7) {
+      int part = in.readUnsignedByte();
+      number |= (part & 0x7fL) << shift;
+      if (part < 0x80) {
+        return number;
+      }
+    }
+    throw new IOException("a number is too long");
+  }
+
+  /// @param all constants of the enum. The position of `constant` among them is written
+  static <E> void write(E constant, E[] all, DataOutputStream out) throws IOException {
+    out.writeByte(List.of(all).indexOf(constant));
+  }
+
+  static <E> E constant(DataInputStream in, E[] all) throws IOException {
+    int position = in.readUnsignedByte();
+    require(position < all.length);
+    return all[position];
+  }
+
+  static void require(boolean sound) throws IOException {
+    if (!sound) {
+      throw new IOException("its bytes are damaged or of a later release");
+    }
+  }
+}

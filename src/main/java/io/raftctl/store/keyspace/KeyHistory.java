@@ -1,0 +1,234 @@
+package io.raftctl.store.keyspace;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pcollections.TreePMap;
+
+/// The events since the compacted revision, in chunks. It is immutable.
+///
+/// Each chunk begins with all keys at its first revision. The maps of neighbouring chunks share
+/// most of their nodes, so a read at an old revision is cheap: it repeats the events of one chunk
+/// at most.
+///
+/// A chunk begins where the previous one ends, except after a restore: the revisions that it has
+/// skipped are a gap between two chunks.
+///
+/// The history is short until the first [Request] is applied. So a cluster that gets only text
+/// commands needs little memory and has small snapshots.
+///
+/// @param full all chunks but the last, by the revision that their keys have
+/// @param open the last chunk, which takes the next events
+/// @param bytes the size of all chunks, see [Chunk#bytes]
+/// @param isLong whether [#LONG_BYTES_MAX] is the limit of that size, instead of [#SHORT_BYTES_MAX]
+record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean isLong) {
+  /// A chunk takes no more events once it has this many, or this size. Together with the limits of
+  /// the history, these numbers are part of the replicated state machine.
+  private static final int CHUNK_EVENTS = 64;
+
+  private static final long CHUNK_BYTES = 128 << 10;
+
+  /// Beyond this size, the oldest chunks are dropped, as if a client had compacted them.
+  static final long SHORT_BYTES_MAX = 1 << 20;
+
+  static final long LONG_BYTES_MAX = 32 << 20;
+
+  /// A write is large if its events need more memory than this.
+  private static final long LARGE_WRITE_BYTES = 32 << 10;
+
+  /// The estimated memory of an event without the previous key and value.
+  private static final long EVENT_BYTES = 512;
+
+  /// @param start the revision at which the chunk begins
+  /// @param keys all keys at that revision
+  /// @param events the events after that revision
+  /// @param bytes the estimated memory that is used only for the history: that of the events and
+  ///   the previous values
+  record Chunk(long start, TreePMap<Bytes, KeyValue> keys, EventList events, long bytes) {
+    static Chunk startingAt(long start, TreePMap<Bytes, KeyValue> keys) {
+      return new Chunk(start, keys, EventList.EMPTY, 0);
+    }
+
+    /// The last revision whose keys the chunk has.
+    long end() {
+      return events.isEmpty() ? start : events.get(events.size() - 1).revision();
+    }
+
+    boolean isFull() {
+      return events.size() >= CHUNK_EVENTS || bytes >= CHUNK_BYTES;
+    }
+
+    Chunk with(List<KeyChange> more) {
+      return new Chunk(start, keys, events.with(more), bytes + bytes(more));
+    }
+
+    private static long bytes(List<KeyChange> events) {
+      long bytes = 0;
+      for (KeyChange event : events) {
+        bytes += KeyHistory.bytes(event);
+      }
+      return bytes;
+    }
+
+    /// The position of the first event after a revision.
+    private int after(long revision) {
+      int low = 0;
+      int high = events.size();
+      while (low < high) {
+        int middle = (low + high) >>> 1;
+        if (events.get(middle).revision() <= revision) {
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+      return low;
+    }
+
+    TreePMap<Bytes, KeyValue> at(long revision, KeyRange range) {
+      TreePMap<Bytes, KeyValue> then = range.of(keys);
+      for (KeyChange event : events.subList(0, after(revision))) {
+        KeyValue pair = event.pair();
+        if (range.contains(pair.key())) {
+          then = pair.isDeletion() ? then.minus(pair.key()) : then.plus(pair.key(), pair);
+        }
+      }
+      return then;
+    }
+  }
+
+  /// The estimated memory that an event needs in the history.
+  static long bytes(KeyChange event) {
+    KeyValue old = event.previous();
+    return EVENT_BYTES + (old == null ? 0 : old.length());
+  }
+
+  /// A history without events, which begins with these keys.
+  static KeyHistory startingAt(long revision, TreePMap<Bytes, KeyValue> keys) {
+    return of(List.of(Chunk.startingAt(revision, keys)), false);
+  }
+
+  /// @param chunks at least one, the oldest first
+  static KeyHistory of(List<Chunk> chunks, boolean isLong) {
+    TreePMap<Long, Chunk> full = TreePMap.empty();
+    for (Chunk chunk : chunks.subList(0, chunks.size() - 1)) {
+      full = full.plus(chunk.start(), chunk);
+    }
+    long bytes = chunks.stream().mapToLong(Chunk::bytes).sum();
+    return new KeyHistory(full, chunks.getLast(), bytes, isLong);
+  }
+
+  /// All chunks, the oldest first.
+  List<Chunk> chunks() {
+    List<Chunk> chunks = new ArrayList<>(full.values());
+    chunks.add(open);
+    return chunks;
+  }
+
+  /// The same history, which may become long.
+  KeyHistory asLong() {
+    return isLong ? this : new KeyHistory(full, open, bytes, true);
+  }
+
+  /// The same history, followed by a gap up to a later revision with the same keys.
+  KeyHistory skippedTo(long revision, TreePMap<Bytes, KeyValue> keys) {
+    return new KeyHistory(
+        full.plus(open.start(), open), Chunk.startingAt(revision, keys), bytes, isLong);
+  }
+
+  boolean hasGaps() {
+    return full.values().stream().anyMatch(chunk -> skips(chunk.end() + 1));
+  }
+
+  /// Whether a restore has skipped the events of a revision. This includes the revision at the end
+  /// of a gap, whose keys are known.
+  boolean skips(long revision) {
+    return revision > first() && revision <= open.start() && revision > chunkOf(revision - 1).end();
+  }
+
+  /// Whether a restore has skipped a revision, so that its keys are unknown.
+  boolean lacksKeysAt(long revision) {
+    return skips(revision) && chunkOf(revision).start() != revision;
+  }
+
+  /// The first revision from this one on whose events no restore has skipped.
+  long afterGaps(long revision) {
+    long next = revision;
+    while (skips(next)) {
+      Long end = full.ceilingKey(next);
+      next = (end == null ? open.start() : end) + 1;
+    }
+    return next;
+  }
+
+  /// Whether the last write takes much memory.
+  ///
+  /// @param last its revision
+  boolean endsWithLargeWrite(long last) {
+    EventList events = open.events();
+    return Chunk.bytes(events.subList(open.after(last - 1), events.size())) > LARGE_WRITE_BYTES;
+  }
+
+  /// The oldest revision whose keys are known. Clients may be unable to read it, because a
+  /// compaction keeps one revision more than they can read.
+  long first() {
+    return full.isEmpty() ? open.start() : full.firstKey();
+  }
+
+  /// Adds the events of the next revision.
+  ///
+  /// @param before all keys before these events, at the revision `last`
+  KeyHistory with(long last, TreePMap<Bytes, KeyValue> before, List<KeyChange> events) {
+    boolean begins = open.isFull();
+    Chunk old = begins ? Chunk.startingAt(last, before) : open;
+    Chunk longer = old.with(events);
+    return new KeyHistory(
+            begins ? full.plus(open.start(), open) : full,
+            longer,
+            bytes + longer.bytes() - old.bytes(),
+            isLong)
+        .bounded();
+  }
+
+  private KeyHistory bounded() {
+    long max = isLong ? LONG_BYTES_MAX : SHORT_BYTES_MAX;
+    KeyHistory left = this;
+    while (left.bytes > max && !left.full.isEmpty()) {
+      long dropped = left.full.firstEntry().getValue().bytes();
+      left = new KeyHistory(left.full.minusFirstEntry(), open, left.bytes - dropped, isLong);
+    }
+    return left;
+  }
+
+  /// The last chunk that begins at a revision or before it.
+  private Chunk chunkOf(long revision) {
+    return revision >= open.start() ? open : full.floorEntry(revision).getValue();
+  }
+
+  /// The keys of a range at a revision that is not older than [#first].
+  TreePMap<Bytes, KeyValue> at(long revision, KeyRange range) {
+    return chunkOf(revision).at(revision, range);
+  }
+
+  /// Drops everything before a revision. This frees the memory of values that only older revisions
+  /// have.
+  KeyHistory since(long revision) {
+    Chunk old = chunkOf(revision);
+    List<KeyChange> later =
+        List.copyOf(old.events().subList(old.after(revision), old.events().size()));
+    Chunk rest = Chunk.startingAt(revision, old.at(revision, KeyRange.ALL)).with(later);
+    if (revision >= open.start()) {
+      return new KeyHistory(TreePMap.empty(), rest, rest.bytes(), isLong);
+    }
+    TreePMap<Long, Chunk> left = full.tailMap(old.start(), false).plus(revision, rest);
+    long size = open.bytes() + left.values().stream().mapToLong(Chunk::bytes).sum();
+    return new KeyHistory(left, open, size, isLong);
+  }
+
+  /// The events from a revision after [#first] on, up to the end of a chunk; empty if there are
+  /// none.
+  List<KeyChange> from(long revision) {
+    // The keys of a chunk include the events of its first revision.
+    Chunk chunk = chunkOf(revision - 1);
+    return chunk.events().subList(chunk.after(revision - 1), chunk.events().size());
+  }
+}

@@ -1,0 +1,368 @@
+package io.raftctl.store.keyspace;
+
+import io.raftctl.store.keyspace.StoreException.Code;
+import java.util.Collection;
+import java.util.List;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/// All keys at one revision, with the leases and the history since the compacted revision.
+///
+/// It is immutable: a write returns a new key space, and a refused write returns none. So any
+/// thread may read without a lock, for as long as it needs.
+public final class KeySpace {
+  /// The most keys that one write may read and change at once. Every node does that between two
+  /// heartbeats, and needs about a tenth of a second for so many keys.
+  public static final int KEYS_AT_ONCE_MAX = 50_000;
+
+  /// The compacted revision before the first compaction, as in etcd.
+  static final long NOT_COMPACTED = -1;
+
+  /// The revisions that a restore skips if its clock is behind the revision. A cluster with 100,000
+  /// writes a second needs more than 100 days for them.
+  static final long SKIPPED_WITHOUT_CLOCK = 1_000_000_000_000L;
+
+  /// The estimated memory of a key, without its text and its value.
+  private static final long KEY_BYTES = 130;
+
+  /// No keys, and no revisions yet.
+  public static final KeySpace EMPTY =
+      new KeySpace(
+          0,
+          NOT_COMPACTED,
+          TreePMap.empty(),
+          TreePMap.empty(),
+          0,
+          KeyHistory.startingAt(0, TreePMap.empty()));
+
+  private final long revision;
+  private final long compacted;
+  private final TreePMap<Bytes, KeyValue> pairs;
+  private final TreePMap<Long, Lease> leases;
+
+  /// The length of all keys and values.
+  private final long length;
+
+  private final KeyHistory history;
+  private final UnrecordedWrite unrecorded;
+
+  KeySpace(
+      long revision,
+      long compacted,
+      TreePMap<Bytes, KeyValue> pairs,
+      TreePMap<Long, Lease> leases,
+      long length,
+      KeyHistory history) {
+    this(revision, compacted, pairs, leases, length, history, UnrecordedWrite.NONE);
+  }
+
+  private KeySpace(
+      long revision,
+      long compacted,
+      TreePMap<Bytes, KeyValue> pairs,
+      TreePMap<Long, Lease> leases,
+      long length,
+      KeyHistory history,
+      UnrecordedWrite unrecorded) {
+    this.revision = revision;
+    this.compacted = compacted;
+    this.pairs = pairs;
+    this.leases = leases;
+    this.length = length;
+    this.history = history;
+    this.unrecorded = unrecorded;
+  }
+
+  /// The same keys, with revisions from now on. Takes constant time.
+  ///
+  /// The keys that exist now get revision 1, which is compacted at once. Otherwise a watch from
+  /// revision 1 would get all of them in a single reply.
+  public KeySpace withRevisions() {
+    if (hasRevisions()) {
+      return this;
+    }
+    long oldest = pairs.isEmpty() ? NOT_COMPACTED : 2;
+    return new KeySpace(1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs));
+  }
+
+  /// The same keys at a much later revision. The revisions in between count as compacted, and the
+  /// history before them stays.
+  ///
+  /// @param wanted the new revision, if it is above the current one
+  public KeySpace raisedTo(long wanted) {
+    assert hasRevisions() : "revisions begin before they are raised";
+    long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
+    return new KeySpace(
+        next, compacted, pairs, leases, length, history.skippedTo(next, pairs), unrecorded);
+  }
+
+  /// The same keys, with the whole time for each lease. A restore may have lost renewals.
+  public KeySpace withRenewedLeases() {
+    TreePMap<Long, Lease> renewed = leases;
+    for (Lease lease : leases.values()) {
+      if (lease.remainingSeconds() < lease.ttlSeconds()) {
+        renewed = renewed.plus(lease.id(), lease.withRemaining(lease.ttlSeconds()));
+      }
+    }
+    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded);
+  }
+
+  /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
+  public boolean hasRevisions() {
+    return revision > 0;
+  }
+
+  /// The revision of the last write; 1 before the first one, and 0 without revisions.
+  public long revision() {
+    return revision;
+  }
+
+  /// The oldest revision that can be read, or -1 if all can. The newest one can always be read.
+  public long compactedRevision() {
+    return compacted;
+  }
+
+  /// The oldest revision that can be watched, or -1 if all can. It may be one above the newest
+  /// revision.
+  public long watchableRevision() {
+    // The history has the keys at its first revision, but not the events. Revision 1 has none.
+    return history.first() > 1 ? Math.max(compacted, history.first() + 1) : compacted;
+  }
+
+  /// The first revision from this one on that can be watched. It is a later one if this one was
+  /// compacted, or skipped by a restore.
+  public long watchableRevision(long from) {
+    long kept = Math.max(from, watchableRevision());
+    long first = Math.max(kept, history.first() + 1); // Revision 1 has no events.
+    return history.skips(first) ? history.afterGaps(first) : kept;
+  }
+
+  TreePMap<Bytes, KeyValue> pairs() {
+    return pairs;
+  }
+
+  KeyHistory history() {
+    return history;
+  }
+
+  /// The estimated memory of all keys, values and events. All nodes have the same number.
+  public long bytes() {
+    return KEY_BYTES * pairs.size() + length + history.bytes();
+  }
+
+  /// Whether the history may be as long as clients of etcd need it. This is so from the first
+  /// request on.
+  public boolean hasLongHistory() {
+    return history.isLong();
+  }
+
+  /// All leases by id.
+  public TreePMap<Long, Lease> leases() {
+    return leases;
+  }
+
+  /// Whether all keys of some leases begin with a prefix. A lease that does not exist has no keys.
+  public boolean leasesAreWithin(Bytes prefix, List<Long> ids) {
+    return ids.stream()
+        .allMatch(
+            id -> {
+              Lease lease = leases.get(id);
+              return lease == null || lease.isWithin(prefix);
+            });
+  }
+
+  public @Nullable KeyValue get(Bytes key) {
+    return pairs.get(key);
+  }
+
+  /// The next key space, and the result for the client.
+  public record Applied(KeySpace next, Result result) {}
+
+  /// Runs a request. From the first one on, the history may be long.
+  ///
+  /// @throws StoreException if it is refused
+  public Applied apply(Request request) throws StoreException {
+    if (request instanceof Request.Compact(long at)) {
+      KeySpace next = compact(at);
+      return new Applied(next.withLongHistory(), new Result.Compact(revision));
+    }
+    Update update = new Update(this);
+    return update.applied(update.run(request));
+  }
+
+  KeySpace withLongHistory() {
+    return history.isLong()
+        ? this
+        : new KeySpace(revision, compacted, pairs, leases, length, history.asLong(), unrecorded);
+  }
+
+  /// The next key space, with a value set. Unlike a request, it takes the empty key too.
+  public KeySpace put(Bytes key, Bytes value) {
+    Update update = new Update(this);
+    var _ = update.set(key, value, 0);
+    return update.next();
+  }
+
+  /// The next key space, without a key.
+  public KeySpace delete(Bytes key) {
+    Update update = new Update(this);
+    var _ = update.delete(new Request.DeleteRange(KeyRange.key(key), false));
+    return update.next();
+  }
+
+  /// The keys of a range, in the order of their bytes.
+  public Collection<KeyValue> pairs(KeyRange range) {
+    return range.of(pairs).values();
+  }
+
+  /// The most keys that a request would read and change in one step. Every node does a step between
+  /// two heartbeats, so the number must be limited.
+  public long keysAtOnce(Request request) {
+    return LongDeletion.canRunInSteps(request) ? LongDeletion.KEYS_AT_ONCE : keysOf(request);
+  }
+
+  /// The number of keys that a request would read and change.
+  long keysOf(Request request) {
+    return switch (request) {
+      case Request.Range range -> RangeReader.keysRead(range, range.keys().of(pairs).size());
+      case Request.DeleteRange delete -> delete.keys().of(pairs).size();
+      case Request.Txn txn ->
+          comparedKeys(txn) + Math.max(keysOf(txn.success()), keysOf(txn.failure()));
+      case Request.LeaseRevoke(long id) -> {
+        Lease lease = leases.get(id);
+        yield lease == null ? 0 : lease.keys().size();
+      }
+      case Request.Put _, Request.Compact _, Request.LeaseGrant _, Request.LeaseTimes _ -> 1;
+    };
+  }
+
+  private long comparedKeys(Request.Txn txn) {
+    return txn.compares().stream().mapToLong(it -> it.keys().of(pairs).size()).sum();
+  }
+
+  private long keysOf(List<Request.Operation> operations) {
+    return operations.stream().mapToLong(this::keysOf).sum();
+  }
+
+  /// Answers a request that only reads.
+  ///
+  /// @throws StoreException if it is refused
+  public Result.Range range(Request.Range range) throws StoreException {
+    RequestRules.check(range);
+    return RangeReader.read(range, revision, at(range.revision(), range.keys()));
+  }
+
+  /// The keys of a range at a revision; 0 or below for the newest.
+  TreePMap<Bytes, KeyValue> at(long wanted, KeyRange range) throws StoreException {
+    if (wanted <= 0) {
+      return range.of(pairs);
+    }
+    requireReadable(wanted);
+    return wanted == revision ? range.of(pairs) : history.at(wanted, range);
+  }
+
+  void requireReadable(long wanted) throws StoreException {
+    if (wanted > revision) {
+      throw new StoreException(Code.FUTURE_REVISION);
+    }
+    if (wanted < compacted && wanted < revision) {
+      throw new StoreException(Code.COMPACTED);
+    }
+    if (history.lacksKeysAt(wanted)) {
+      throw new StoreException(Code.COMPACTED);
+    }
+  }
+
+  /// A hash of all keys at a revision; 0 for the newest. Nodes with the same keys have the same
+  /// hash. It reads all values, so it takes long.
+  public int hash(long revision) throws StoreException {
+    Checksum hash = new CRC32C();
+    hash.update(1); // Clients take 0 for a missing hash.
+    for (KeyValue pair : at(revision, KeyRange.ALL).values()) {
+      pair.addTo(hash);
+    }
+    return (int) hash.getValue();
+  }
+
+  private KeySpace compact(long at) throws StoreException {
+    // Drops the events of a large write too, even if everything before it is compacted already.
+    // Otherwise a store that has reached its quota would stay full after all keys were deleted,
+    // because the events contain the old values.
+    boolean dropsLastWrite = at == revision && history.endsWithLargeWrite(at);
+    if ((at <= compacted && !dropsLastWrite) || history.lacksKeysAt(at)) {
+      throw new StoreException(Code.COMPACTED);
+    }
+    if (at > revision) {
+      throw new StoreException(Code.FUTURE_REVISION);
+    }
+    if (dropsLastWrite) {
+      KeyHistory none = KeyHistory.startingAt(revision, pairs);
+      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded);
+    }
+    // The events of revision `at` can still be watched, so the history begins one revision earlier.
+    long first = history.skips(at) ? at : at - 1;
+    KeyHistory left = first > history.first() ? history.since(first) : history;
+    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded);
+  }
+
+  /// The key space after a write.
+  ///
+  /// @param growth the change of the length of all keys and values
+  KeySpace next(
+      TreePMap<Bytes, KeyValue> now,
+      TreePMap<Long, Lease> held,
+      long growth,
+      List<KeyChange> events) {
+    if (events.isEmpty() || !hasRevisions()) {
+      return new KeySpace(revision, compacted, now, held, length + growth, history, unrecorded);
+    }
+    KeyHistory longer = history.with(revision, pairs, events);
+    // The revision before this write remains readable, as after a compaction.
+    long oldest =
+        longer.first() > history.first() ? Math.min(longer.first() + 1, revision) : compacted;
+    return new KeySpace(revision + 1, oldest, now, held, length + growth, longer, unrecorded);
+  }
+
+  /// The key space after a write whose events need more memory than a whole history may take. It is
+  /// compacted at once, so that the old values are free. Watches that lack this revision are
+  /// cancelled, unless they are of other keys ([#events(long, KeyRange)]).
+  ///
+  /// @param growth the change of the length of all keys and values
+  /// @param first the first key that the write changed
+  /// @param last the last key that it changed
+  KeySpace nextWithoutHistory(
+      TreePMap<Bytes, KeyValue> now,
+      TreePMap<Long, Lease> held,
+      long growth,
+      Bytes first,
+      Bytes last) {
+    long next = revision + 1;
+    KeyHistory none = KeyHistory.startingAt(next, now);
+    UnrecordedWrite write = new UnrecordedWrite(next, first, last);
+    return new KeySpace(next, next, now, held, length + growth, none, write).withLongHistory();
+  }
+
+  /// The next events from a revision on, in order. A revision is never split. The list may end
+  /// early, so call again with the revision after the last event; it is empty if there are no
+  /// events yet.
+  ///
+  /// @throws StoreException if the revision cannot be watched ([#watchableRevision(long)])
+  public List<KeyChange> events(long from) throws StoreException {
+    long first = Math.max(from, history.first() + 1);
+    if (from < watchableRevision() || history.skips(first)) {
+      throw new StoreException(Code.COMPACTED);
+    }
+    return history.from(first);
+  }
+
+  /// The same for a watch that has all earlier events of its keys. It continues after a write that
+  /// the history lacks, if that write changed none of its keys.
+  ///
+  /// @throws StoreException if events of these keys may be missing
+  public List<KeyChange> events(long from, KeyRange keys) throws StoreException {
+    boolean skips = from == unrecorded.revision() && !unrecorded.mayConcern(keys);
+    return events(skips ? from + 1 : from);
+  }
+}

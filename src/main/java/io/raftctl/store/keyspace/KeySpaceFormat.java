@@ -1,0 +1,165 @@
+package io.raftctl.store.keyspace;
+
+import static io.raftctl.store.keyspace.FieldFormat.require;
+
+import io.raftctl.store.keyspace.KeyHistory.Chunk;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.pcollections.TreePMap;
+
+/// A key space in a snapshot: the keys at the beginning of the history ([KeyHistory#first]), and
+/// all events since then. [FieldFormat] has the common parts.
+///
+/// ```
+/// state   version (1 byte)  compacted (8)  number of leases (8)  lease …, ids ascending
+///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
+/// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
+/// chunk   revision at its beginning (8)  number of events (4)  event …
+/// event   flags (1 byte): 1 deletion, 2 first event of its revision, 4 attached to a lease
+///         key (bytes)  value (bytes), unless it is a deletion  lease (8), if there is one
+/// ```
+///
+/// The chunks are kept as they are, because they decide which revisions are dropped next. In
+/// version 2, each chunk begins where the previous one ends. In version 3 it may begin later.
+public final class KeySpaceFormat {
+  /// The version of the store's state. Version 1 has no revisions.
+  public static final int VERSION = 2;
+
+  /// The version of a state whose history has revisions that a restore has skipped.
+  public static final int WITH_GAPS = 3;
+
+  private static final long END = -1;
+
+  private static final int DELETION = 1;
+  private static final int FIRST = 2;
+  private static final int LEASED = 4;
+
+  private KeySpaceFormat() {}
+
+  public static void write(KeySpace space, DataOutputStream out) throws IOException {
+    out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
+    out.writeLong(space.compactedRevision());
+    out.writeLong(space.leases().size());
+    for (Lease lease : space.leases().values()) {
+      out.writeLong(lease.id());
+      out.writeLong(lease.ttlSeconds());
+      out.writeLong(lease.remainingSeconds());
+    }
+    List<Chunk> chunks = space.history().chunks();
+    TreePMap<Bytes, KeyValue> first = chunks.getFirst().keys();
+    out.writeLong(first.size());
+    for (KeyValue pair : first.values()) {
+      FieldFormat.write(pair, out);
+    }
+    out.writeBoolean(space.history().isLong());
+    for (Chunk chunk : chunks) {
+      out.writeLong(chunk.start());
+      write(chunk.events(), chunk.start(), out);
+    }
+    out.writeLong(END);
+    out.flush();
+  }
+
+  private static void write(List<KeyChange> events, long start, DataOutputStream out)
+      throws IOException {
+    out.writeInt(events.size());
+    long revision = start;
+    for (KeyChange event : events) {
+      KeyValue pair = event.pair();
+      int flags = pair.isDeletion() ? DELETION : 0;
+      flags |= event.revision() > revision ? FIRST : 0;
+      flags |= pair.lease() != 0 ? LEASED : 0;
+      out.writeByte(flags);
+      FieldFormat.write(pair.key(), out);
+      if (!pair.isDeletion()) {
+        FieldFormat.write(pair.value(), out);
+      }
+      if (pair.lease() != 0) {
+        out.writeLong(pair.lease());
+      }
+      revision = event.revision();
+    }
+  }
+
+  /// Reads the rest after the version.
+  public static KeySpace read(DataInputStream in, int version) throws IOException {
+    long compacted = in.readLong();
+    TreePMap<Long, Lease> leases = TreePMap.empty();
+    for (long left = in.readLong(); left > 0; left--) {
+      long id = in.readLong();
+      long ttlSeconds = in.readLong();
+      require(ttlSeconds >= Lease.TTL_SECONDS_MIN && ttlSeconds <= Lease.TTL_SECONDS_MAX);
+      Lease lease = Lease.granted(id, ttlSeconds).withRemaining(in.readLong());
+      leases = leases.plus(id, lease);
+    }
+    TreePMap<Bytes, KeyValue> pairs = TreePMap.empty();
+    for (long left = in.readLong(); left > 0; left--) {
+      KeyValue pair = FieldFormat.pair(in);
+      pairs = pairs.plus(pair.key(), pair);
+    }
+    boolean isLong = in.readBoolean();
+    List<Chunk> chunks = new ArrayList<>();
+    long revision = 0;
+    for (long start = in.readLong(); start != END; start = in.readLong()) {
+      require(
+          revision == 0
+              ? start > 0
+              : start == revision || (version == WITH_GAPS && start > revision));
+      revision = start;
+      TreePMap<Bytes, KeyValue> keys = pairs;
+      TreePMap<Bytes, KeyValue> before = pairs; // All keys at the previous revision.
+      List<KeyChange> events = new ArrayList<>();
+      for (int left = in.readInt(); left > 0; left--) {
+        int flags = in.readUnsignedByte();
+        if ((flags & FIRST) != 0) {
+          before = pairs;
+          revision++;
+        }
+        KeyValue pair = pair(flags, revision, pairs, in);
+        events.add(new KeyChange(pair, before.get(pair.key())));
+        pairs = pair.isDeletion() ? pairs.minus(pair.key()) : pairs.plus(pair.key(), pair);
+      }
+      chunks.add(Chunk.startingAt(start, keys).with(events));
+    }
+    require(!chunks.isEmpty());
+    return new KeySpace(
+        revision,
+        // The snapshot may name the revision after the newest one, which has the same meaning.
+        revision > 1 ? Math.min(compacted, revision) : compacted,
+        pairs,
+        attached(leases, pairs),
+        pairs.values().stream().mapToLong(KeyValue::length).sum(),
+        KeyHistory.of(chunks, isLong));
+  }
+
+  /// Reads an event, and returns its key after the change. `pairs` has the keys before the event.
+  private static KeyValue pair(
+      int flags, long revision, TreePMap<Bytes, KeyValue> pairs, DataInputStream in)
+      throws IOException {
+    Bytes key = FieldFormat.bytes(in);
+    KeyValue old = pairs.get(key);
+    if ((flags & DELETION) != 0) {
+      return KeyValue.deleted(old == null ? key : old.key(), revision);
+    }
+    Bytes value = FieldFormat.bytes(in);
+    return KeyValue.put(old, key, value, revision, (flags & LEASED) != 0 ? in.readLong() : 0);
+  }
+
+  private static TreePMap<Long, Lease> attached(
+      TreePMap<Long, Lease> leases, TreePMap<Bytes, KeyValue> pairs) throws IOException {
+    TreePMap<Long, Lease> attached = leases;
+    for (KeyValue pair : pairs.values()) {
+      if (pair.lease() != 0) {
+        Lease lease = attached.get(pair.lease());
+        if (lease == null) {
+          throw new IOException("a key is attached to a lease that does not exist");
+        }
+        attached = attached.plus(pair.lease(), lease.with(pair.key()));
+      }
+    }
+    return attached;
+  }
+}

@@ -1,0 +1,169 @@
+package io.raftctl.store.keyspace;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
+
+/// A key with its value at some revision. It is immutable.
+///
+/// The store has one object for each key, so most of them are small: a key that was written once
+/// needs no more memory than two strings.
+public sealed class KeyValue {
+  private final Bytes key;
+  private final byte[] value;
+  private final long modRevision;
+
+  /// The length of key and value. Reading it from the two arrays would take longer, because old
+  /// values are seldom in a cache of the processor. The field needs no additional memory, because
+  /// the size of objects is rounded up.
+  private final int length;
+
+  /// A key that was created by its last change, without a lease.
+  private KeyValue(Bytes key, byte[] value, long modRevision) {
+    this.key = key;
+    this.value = value;
+    this.modRevision = modRevision;
+    this.length = key.length() + value.length;
+  }
+
+  /// A key that was changed after its creation, has a lease, or was deleted.
+  private static final class Changed extends KeyValue {
+    private final long createRevision;
+    private final long version;
+    private final long lease;
+
+    Changed(
+        Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
+      super(key, value.shared(), modRevision);
+      this.createRevision = createRevision;
+      this.version = version;
+      this.lease = lease;
+    }
+
+    @Override
+    public long createRevision() {
+      return createRevision;
+    }
+
+    @Override
+    public long version() {
+      return version;
+    }
+
+    @Override
+    public long lease() {
+      return lease;
+    }
+
+    @Override
+    boolean isNew() {
+      return false;
+    }
+  }
+
+  /// @param createRevision the revision that created the key, after its last deletion
+  /// @param modRevision the revision of the last change
+  /// @param version the number of changes, including the creation. A deletion has version 0
+  /// @param lease the lease that the key is attached to, or 0
+  public static KeyValue of(
+      Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
+    return createRevision == modRevision && version == 1 && lease == 0
+        ? new KeyValue(key, value.shared(), modRevision)
+        : new Changed(key, value, createRevision, modRevision, version, lease);
+  }
+
+  /// The key after a put.
+  ///
+  /// @param old the key before it; null if there was none
+  static KeyValue put(@Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
+    return old == null
+        ? of(key, value, revision, revision, 1, lease)
+        // Equal keys share their memory.
+        : of(old.key, value, old.createRevision(), revision, old.version() + 1, lease);
+  }
+
+  /// The record of a deletion.
+  static KeyValue deleted(Bytes key, long revision) {
+    return of(key, Bytes.EMPTY, 0, revision, 0, 0);
+  }
+
+  public Bytes key() {
+    return key;
+  }
+
+  public Bytes value() {
+    return Bytes.wrap(value);
+  }
+
+  /// The revision that created the key, after its last deletion.
+  public long createRevision() {
+    return modRevision;
+  }
+
+  /// The revision of the last change.
+  public long modRevision() {
+    return modRevision;
+  }
+
+  /// The number of changes, including the creation.
+  public long version() {
+    return 1;
+  }
+
+  /// The lease that the key is attached to, or 0.
+  public long lease() {
+    return 0;
+  }
+
+  /// Whether the last change has created the key, without a lease.
+  boolean isNew() {
+    return true;
+  }
+
+  /// Whether this records that the key was deleted at [#modRevision].
+  public boolean isDeletion() {
+    return version() == 0;
+  }
+
+  /// The length of key and value.
+  int length() {
+    return length;
+  }
+
+  void addTo(Checksum hash) {
+    ByteBuffer numbers = ByteBuffer.allocate(5 * Long.BYTES);
+    numbers.putLong(createRevision()).putLong(modRevision).putLong(version()).putLong(lease());
+    // The length shows where the value begins.
+    hash.update(numbers.putLong(key.length()).flip());
+    hash.update(key.buffer());
+    hash.update(value);
+  }
+
+  KeyValue withoutValue() {
+    return of(key, Bytes.EMPTY, createRevision(), modRevision, version(), lease());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof KeyValue that
+        && key.equals(that.key)
+        && Arrays.equals(value, that.value)
+        && createRevision() == that.createRevision()
+        && modRevision == that.modRevision
+        && version() == that.version()
+        && lease() == that.lease();
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(key, modRevision);
+  }
+
+  @Override
+  public String toString() {
+    return "%s=%s (created %d, changed %d, version %d, lease %d)"
+        .formatted(key, value(), createRevision(), modRevision, version(), lease());
+  }
+}

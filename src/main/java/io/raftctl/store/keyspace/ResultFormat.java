@@ -1,0 +1,158 @@
+package io.raftctl.store.keyspace;
+
+import static io.raftctl.store.keyspace.FieldFormat.require;
+
+import io.raftctl.statemachine.Reply;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A result, or the reason of a refusal, as the text of a [Reply]: each character is one byte.
+/// [FieldFormat] has the common parts.
+///
+/// ```
+/// text       version (1 byte, 1)  result
+/// result     kind (1 byte)  fields:
+/// 0 refusal  code (1 byte): the position in StoreException.Code
+/// 1 range    revision (8)  pairs (list)  count (8)  more (1)
+/// 2 put      revision (8)  previous (list of one pair or none)
+/// 3 delete   revision (8)  deleted (8)  previous (list)
+/// 4 txn      revision (8)  succeeded (1)  results (list)
+/// 5 compact  revision (8)
+/// 6 grant    revision (8)  id (8)  ttlSeconds (8)
+/// 7 revoke   revision (8)
+/// 8 times    revision (8)
+/// ```
+public final class ResultFormat {
+  private static final byte VERSION = 1;
+
+  private static final byte REFUSAL = 0;
+  private static final byte RANGE = 1;
+  private static final byte PUT = 2;
+  private static final byte DELETE = 3;
+  private static final byte TXN = 4;
+  private static final byte COMPACT = 5;
+  private static final byte GRANT = 6;
+  private static final byte REVOKE = 7;
+  private static final byte TIMES = 8;
+
+  private ResultFormat() {}
+
+  public static Reply encode(Result result) {
+    return Reply.ok(text(result, ResultFormat::write));
+  }
+
+  public static Reply encode(StoreException refusal) {
+    return Reply.no(
+        text(
+            refusal.code(),
+            (code, out) -> {
+              out.writeByte(REFUSAL);
+              FieldFormat.write(code, StoreException.Code.values(), out);
+            }));
+  }
+
+  private static <T> String text(T content, FieldFormat.Writer<T> writer) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      out.writeByte(VERSION);
+      writer.write(content, out);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write to an array", e);
+    }
+    return bytes.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  private static void write(Result result, DataOutputStream out) throws IOException {
+    switch (result) {
+      case Result.Range range -> {
+        begin(RANGE, range, out);
+        FieldFormat.write(range.pairs(), out, FieldFormat::write);
+        out.writeLong(range.count());
+        out.writeBoolean(range.more());
+      }
+      case Result.Put put -> {
+        begin(PUT, put, out);
+        KeyValue previous = put.previous();
+        FieldFormat.write(
+            previous == null ? List.<KeyValue>of() : List.of(previous), out, FieldFormat::write);
+      }
+      case Result.DeleteRange delete -> {
+        begin(DELETE, delete, out);
+        out.writeLong(delete.deleted());
+        FieldFormat.write(delete.previous(), out, FieldFormat::write);
+      }
+      case Result.Txn txn -> {
+        begin(TXN, txn, out);
+        out.writeBoolean(txn.succeeded());
+        FieldFormat.write(txn.results(), out, ResultFormat::write);
+      }
+      case Result.Compact compact -> begin(COMPACT, compact, out);
+      case Result.LeaseGrant grant -> {
+        begin(GRANT, grant, out);
+        out.writeLong(grant.id());
+        out.writeLong(grant.ttlSeconds());
+      }
+      case Result.LeaseRevoke revoke -> begin(REVOKE, revoke, out);
+      case Result.LeaseTimes times -> begin(TIMES, times, out);
+    }
+  }
+
+  private static void begin(byte kind, Result result, DataOutputStream out) throws IOException {
+    out.writeByte(kind);
+    out.writeLong(result.revision());
+  }
+
+  /// Reads the reply to a request.
+  ///
+  /// @throws StoreException if the request was refused
+  /// @throws IllegalArgumentException if the reply is not in this format. The message is the text
+  ///   of the reply, which says why the request was not understood
+  public static Result decode(Reply reply) throws StoreException {
+    byte[] bytes = reply.text().getBytes(StandardCharsets.ISO_8859_1);
+    try {
+      DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+      require(in.readByte() == VERSION);
+      byte kind = in.readByte();
+      if (kind == REFUSAL) {
+        throw new StoreException(FieldFormat.constant(in, StoreException.Code.values()));
+      }
+      return result(kind, in);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(reply.text(), e);
+    }
+  }
+
+  private static Result result(byte kind, DataInputStream in) throws IOException {
+    long revision = in.readLong();
+    return switch (kind) {
+      case RANGE ->
+          new Result.Range(
+              revision, FieldFormat.list(in, FieldFormat::pair), in.readLong(), in.readBoolean());
+      case PUT -> {
+        List<KeyValue> previous = FieldFormat.list(in, FieldFormat::pair);
+        yield new Result.Put(revision, first(previous));
+      }
+      case DELETE ->
+          new Result.DeleteRange(revision, in.readLong(), FieldFormat.list(in, FieldFormat::pair));
+      case TXN ->
+          new Result.Txn(
+              revision, in.readBoolean(), FieldFormat.list(in, it -> result(it.readByte(), it)));
+      case COMPACT -> new Result.Compact(revision);
+      case GRANT -> new Result.LeaseGrant(revision, in.readLong(), in.readLong());
+      case REVOKE -> new Result.LeaseRevoke(revision);
+      case TIMES -> new Result.LeaseTimes(revision);
+      default -> throw new IOException("it has the unknown kind " + kind);
+    };
+  }
+
+  private static @Nullable KeyValue first(List<KeyValue> pairs) {
+    return pairs.isEmpty() ? null : pairs.getFirst();
+  }
+}

@@ -1,0 +1,44 @@
+package io.raftctl.store.keyspace;
+
+/// A request was refused. It has changed nothing.
+public final class StoreException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  /// The reason. Replies to clients and in snapshots contain the position in this list, so new
+  /// codes come last.
+  public enum Code {
+    /// The key is empty.
+    EMPTY_KEY,
+    /// A put with `ignoreValue` has a value.
+    VALUE_PROVIDED,
+    /// A put with `ignoreLease` has a lease.
+    LEASE_PROVIDED,
+    /// A transaction has more comparisons or operations than allowed.
+    TOO_MANY_OPERATIONS,
+    /// A transaction puts a key twice, or puts and deletes it.
+    DUPLICATE_KEY,
+    /// A put with `ignoreValue` or `ignoreLease` names a key that does not exist.
+    KEY_NOT_FOUND,
+    /// The revision was compacted.
+    COMPACTED,
+    /// The revision does not exist yet.
+    FUTURE_REVISION,
+    LEASE_NOT_FOUND,
+    LEASE_EXISTS,
+    /// The time to live is above [Lease#TTL_SECONDS_MAX].
+    LEASE_TTL_TOO_LARGE,
+    /// A request in the log would return too much.
+    RESULT_TOO_LARGE
+  }
+
+  private final Code code;
+
+  public StoreException(Code code) {
+    super(code.name(), null, false, false); // No stack trace: it answers a client.
+    this.code = code;
+  }
+
+  public Code code() {
+    return code;
+  }
+}

@@ -1,0 +1,240 @@
+package io.raftctl.store.keyspace;
+
+import io.raftctl.store.keyspace.StoreException.Code;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/// One write while it runs. All of its changes get the same revision. If it fails, it is dropped,
+/// and the key space before it remains.
+final class Update {
+  private final KeySpace before;
+
+  /// Empty if the events of this write need more memory than a whole history may take.
+  private final List<KeyChange> events = new ArrayList<>(1);
+
+  /// The memory of all events of this write, also of those that are not kept; 0 if there are none.
+  private long eventBytes;
+
+  /// The first and the last key of all events of this write; empty if there are none.
+  private Bytes firstKey = Bytes.EMPTY;
+
+  private Bytes lastKey = Bytes.EMPTY;
+
+  private TreePMap<Bytes, KeyValue> pairs;
+  private TreePMap<Long, Lease> leases;
+
+  /// The change of the length of all keys and values.
+  private long growth;
+
+  Update(KeySpace before) {
+    this.before = before;
+    this.pairs = before.pairs();
+    this.leases = before.leases();
+  }
+
+  KeySpace next() {
+    return eventBytes > KeyHistory.LONG_BYTES_MAX
+        ? before.nextWithoutHistory(pairs, leases, growth, firstKey, lastKey)
+        : before.next(pairs, leases, growth, events);
+  }
+
+  /// The outcome of a request.
+  KeySpace.Applied applied(Result result) {
+    return new KeySpace.Applied(next().withLongHistory(), result);
+  }
+
+  /// The revision for the result: the new one if the write has changed a key so far, otherwise the
+  /// one before the write.
+  long revision() {
+    return eventBytes == 0 ? before.revision() : before.revision() + 1;
+  }
+
+  Result run(Request request) throws StoreException {
+    RequestRules.check(request);
+    return switch (request) {
+      case Request.Range range -> range(range);
+      case Request.Put put -> {
+        requireLease(put);
+        requireKey(put);
+        yield put(put);
+      }
+      case Request.DeleteRange delete -> delete(delete);
+      case Request.Txn txn -> {
+        Branch branch = Branch.of(txn, before.pairs());
+        requireOperations(branch.flat());
+        Result.Txn done = txn(branch);
+        yield new Result.Txn(revision(), done.succeeded(), done.results());
+      }
+      case Request.LeaseGrant grant -> grant(grant);
+      case Request.LeaseRevoke revoke -> revoke(revoke.id());
+      case Request.LeaseTimes times -> record(times);
+      case Request.Compact _ -> throw new AssertionError("a compaction changes no keys");
+    };
+  }
+
+  /// A read in a transaction includes the changes of earlier operations, unless the read names a
+  /// revision.
+  private Result.Range range(Request.Range range) throws StoreException {
+    TreePMap<Bytes, KeyValue> found =
+        range.revision() <= 0 ? range.keys().of(pairs) : before.at(range.revision(), range.keys());
+    return RangeReader.read(range, revision(), found);
+  }
+
+  private void requireKey(Request.Put put) throws StoreException {
+    if ((put.ignoreValue() || put.ignoreLease()) && !pairs.containsKey(put.key())) {
+      throw new StoreException(Code.KEY_NOT_FOUND);
+    }
+  }
+
+  private void requireLease(Request.Put put) throws StoreException {
+    if (put.lease() != 0 && !leases.containsKey(put.lease())) {
+      throw new StoreException(Code.LEASE_NOT_FOUND);
+    }
+  }
+
+  /// A transaction reports missing keys and leases first, and then revisions that cannot be read,
+  /// whatever the order of its operations is.
+  private void requireOperations(List<Request.Operation> operations) throws StoreException {
+    for (Request.Operation operation : operations) {
+      if (operation instanceof Request.Put put) {
+        requireKey(put);
+        requireLease(put);
+      }
+    }
+    for (Request.Operation operation : operations) {
+      if (operation instanceof Request.Range range && range.revision() != 0) {
+        before.requireReadable(range.revision());
+      }
+    }
+  }
+
+  private Result.Put put(Request.Put put) throws StoreException {
+    requireKey(put); // An earlier operation may have deleted it.
+    KeyValue old = pairs.get(put.key());
+    KeyValue pair =
+        replace(
+            old,
+            put.key(),
+            old != null && put.ignoreValue() ? old.value() : put.value(),
+            old != null && put.ignoreLease() ? old.lease() : put.lease());
+    return new Result.Put(pair.modRevision(), put.previous() ? old : null);
+  }
+
+  KeyValue set(Bytes key, Bytes value, long lease) {
+    return replace(pairs.get(key), key, value, lease);
+  }
+
+  private KeyValue replace(@Nullable KeyValue old, Bytes key, Bytes value, long lease) {
+    KeyValue known = before.hasRevisions() ? old : null;
+    KeyValue pair = KeyValue.put(known, key, value, before.revision() + 1, lease);
+    change(pair, old);
+    return pair;
+  }
+
+  Result.DeleteRange delete(Request.DeleteRange delete) {
+    List<KeyValue> deleted = List.copyOf(delete.keys().of(pairs).values());
+    deleted.forEach(old -> delete(old.key()));
+    return new Result.DeleteRange(
+        revision(), deleted.size(), delete.previous() ? deleted : List.of());
+  }
+
+  private void change(KeyValue pair, @Nullable KeyValue old) {
+    Bytes key = pair.key();
+    // `old` may come from an earlier change by this write; `previous` is the key before the write.
+    KeyValue previous = eventBytes == 0 ? old : before.get(key);
+    pairs = pair.isDeletion() ? pairs.minus(key) : pairs.plus(key, pair);
+    growth += (pair.isDeletion() ? 0 : pair.length()) - (old == null ? 0 : old.length());
+    add(new KeyChange(pair, previous));
+    long oldLease = old == null ? 0 : old.lease();
+    if (oldLease != pair.lease()) {
+      Lease left = leases.get(oldLease);
+      if (left != null) {
+        leases = leases.plus(oldLease, left.without(key));
+      }
+      Lease joined = leases.get(pair.lease());
+      if (joined != null) {
+        leases = leases.plus(pair.lease(), joined.with(key));
+      }
+    }
+  }
+
+  /// Adds an event for the history. A deletion of millions of keys would need much memory for its
+  /// events just when the memory is full.
+  private void add(KeyChange event) {
+    Bytes key = event.pair().key();
+    boolean isFirst = eventBytes == 0;
+    firstKey = isFirst || key.compareTo(firstKey) < 0 ? key : firstKey;
+    lastKey = isFirst || key.compareTo(lastKey) > 0 ? key : lastKey;
+    eventBytes += KeyHistory.bytes(event);
+    if (eventBytes <= KeyHistory.LONG_BYTES_MAX) {
+      events.add(event);
+    } else {
+      events.clear();
+    }
+  }
+
+  private Result.Txn txn(Branch branch) throws StoreException {
+    List<Result> results = new ArrayList<>();
+    Iterator<Branch> inner = branch.inner().iterator();
+    for (Request.Operation operation : branch.operations()) {
+      results.add(
+          switch (operation) {
+            case Request.Range range -> range(range);
+            case Request.Put put -> put(put);
+            case Request.DeleteRange delete -> delete(delete);
+            case Request.Txn _ -> txn(inner.next());
+          });
+    }
+    return new Result.Txn(0, branch.succeeded(), results);
+  }
+
+  private Result.LeaseGrant grant(Request.LeaseGrant grant) throws StoreException {
+    if (grant.id() == 0) {
+      throw new StoreException(Code.LEASE_NOT_FOUND);
+    }
+    if (grant.ttlSeconds() > Lease.TTL_SECONDS_MAX) {
+      throw new StoreException(Code.LEASE_TTL_TOO_LARGE);
+    }
+    if (leases.containsKey(grant.id())) {
+      throw new StoreException(Code.LEASE_EXISTS);
+    }
+    long ttlSeconds = Math.max(Lease.TTL_SECONDS_MIN, grant.ttlSeconds());
+    Lease lease = Lease.granted(grant.id(), ttlSeconds);
+    leases = leases.plus(lease.id(), lease);
+    return new Result.LeaseGrant(revision(), lease.id(), lease.ttlSeconds());
+  }
+
+  private Result.LeaseRevoke revoke(long id) throws StoreException {
+    removeLease(id).keys().forEach(this::delete);
+    return new Result.LeaseRevoke(revision());
+  }
+
+  private Result.LeaseTimes record(Request.LeaseTimes times) {
+    for (Request.RemainingTime time : times.leases()) {
+      Lease lease = leases.get(time.lease());
+      if (lease != null) {
+        leases = leases.plus(lease.id(), lease.withRemaining(time.seconds()));
+      }
+    }
+    return new Result.LeaseTimes(revision());
+  }
+
+  /// Removes a lease, but not its keys.
+  Lease removeLease(long id) throws StoreException {
+    Lease lease = leases.get(id);
+    if (lease == null) {
+      throw new StoreException(Code.LEASE_NOT_FOUND);
+    }
+    leases = leases.minus(id);
+    return lease;
+  }
+
+  /// Deletes a key, which must exist.
+  void delete(Bytes key) {
+    KeyValue old = pairs.get(key);
+    change(KeyValue.deleted(key, before.revision() + 1), old);
+  }
+}
