@@ -1,5 +1,6 @@
 package io.raftctl.api;
 
+import com.grack.nanojson.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// The reason why a request or a command has failed, for people and for scripts.
@@ -7,9 +8,42 @@ import org.jspecify.annotations.Nullable;
 /// @param message what happened, in one line
 /// @param hint what to do next, in one line; may be empty
 /// @param requestId the request that may yet be applied or was asked about, or null
-public record Problem(ErrorCode code, String message, String hint, @Nullable RequestId requestId) {
+/// @param leader with [ErrorCode#NOT_LEADER], the id of the leader; null if none is known
+/// @param leaderAddress the address of this leader; null if it is unknown
+public record Problem(
+    ErrorCode code,
+    String message,
+    String hint,
+    @Nullable RequestId requestId,
+    @Nullable String leader,
+    @Nullable Address leaderAddress) {
   public Problem(ErrorCode code, String message, String hint) {
     this(code, message, hint, null);
+  }
+
+  public Problem(ErrorCode code, String message, String hint, @Nullable RequestId requestId) {
+    this(code, message, hint, requestId, null, null);
+  }
+
+  /// The problem as a node sends it (docs/use/http.md).
+  public JsonObject toJson() {
+    JsonObject json = new JsonObject();
+    json.put("code", code.text());
+    json.put("message", message);
+    json.put("hint", hint);
+    if (requestId != null) {
+      json.put("requestId", requestId.toString());
+    }
+    if (code == ErrorCode.NOT_LEADER) {
+      json.put("leader", leader);
+      json.put("leaderAddress", leaderAddress == null ? null : leaderAddress.toString());
+    }
+    return json;
+  }
+
+  /// The message and, after a semicolon, the hint.
+  public String line() {
+    return hint.isEmpty() ? message : message + "; " + hint;
   }
 
   /// The problem in a line that ends with its hint, after the last semicolon.
@@ -22,7 +56,7 @@ public record Problem(ErrorCode code, String message, String hint, @Nullable Req
 
   /// The same problem with this request id.
   public Problem about(RequestId request) {
-    return new Problem(code, message, hint, request);
+    return new Problem(code, message, hint, request, leader, leaderAddress);
   }
 
   /// The problem of a command that is too large for every node.

@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
@@ -27,7 +28,6 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.StartException;
 import io.raftctl.server.etcd.PutLoad;
-import io.raftctl.transport.Address;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;

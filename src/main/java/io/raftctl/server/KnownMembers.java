@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -7,7 +8,6 @@ import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.server.packets.PacketFilter;
 import io.raftctl.service.NodeGate;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.grpc.ClusterCheck;
 import io.raftctl.transport.grpc.GrpcTransport;

@@ -1,9 +1,9 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import java.util.function.Consumer;
 
 /// Detects that the address of this node in `--peers` is out of date, and tells the other nodes the

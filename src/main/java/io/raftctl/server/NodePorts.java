@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.node.Node;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
@@ -11,7 +12,6 @@ import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.MemberAttributes;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;

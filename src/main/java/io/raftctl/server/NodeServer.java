@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.events.NodeFeed;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -28,7 +29,6 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.store.KeyValueStore;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.Transport;

@@ -1,11 +1,11 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.ReservedIds;
-import io.raftctl.transport.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
@@ -8,7 +9,6 @@ import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.PeerAdmin.StatusAnswer;
-import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

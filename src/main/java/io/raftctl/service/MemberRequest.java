@@ -1,10 +1,10 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.MemberAddresses;
 import java.util.Map;
 import java.util.SortedMap;

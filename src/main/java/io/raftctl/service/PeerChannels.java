@@ -15,7 +15,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
-import io.raftctl.transport.Address;
+import io.raftctl.api.Address;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;

@@ -2,11 +2,11 @@ package io.raftctl.service;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.util.Collection;
 import java.util.stream.Collectors;

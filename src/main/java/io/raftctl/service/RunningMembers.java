@@ -1,8 +1,8 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Address;
 import java.util.Map;
 
 /// Refuses new addresses for members that run. A running node enters its own address in the log

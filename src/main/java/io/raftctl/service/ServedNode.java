@@ -1,5 +1,6 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
@@ -23,7 +24,6 @@ import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.RequestFormat;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.MessageCounts;
 import java.time.Duration;

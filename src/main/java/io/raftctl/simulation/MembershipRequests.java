@@ -1,11 +1,11 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.simulation.config.FaultConfig;
-import io.raftctl.transport.Address;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,5 +1,6 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Applier;
 import io.raftctl.node.AsyncApplier;
@@ -37,7 +38,6 @@ import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.RoundTrips;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
@@ -19,7 +20,6 @@ import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.time.RandomSources;
 import io.raftctl.simulation.time.Schedule;
 import io.raftctl.simulation.time.Trace;
-import io.raftctl.transport.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.simulation.config.LinkConfig;
 import io.raftctl.simulation.time.RandomSources;
 import io.raftctl.simulation.time.Schedule;
-import io.raftctl.transport.Address;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -1,5 +1,6 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
@@ -26,7 +27,6 @@ import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import io.raftctl.transport.Address;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;

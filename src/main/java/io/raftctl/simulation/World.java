@@ -1,5 +1,6 @@
 package io.raftctl.simulation;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
@@ -11,7 +12,6 @@ import io.raftctl.simulation.coverage.Coverage;
 import io.raftctl.simulation.invariants.Safety;
 import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.simulation.observers.RunEvents;
-import io.raftctl.transport.Address;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

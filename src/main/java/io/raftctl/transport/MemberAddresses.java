@@ -1,5 +1,6 @@
 package io.raftctl.transport;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import java.util.Map;

@@ -20,7 +20,7 @@ final class Layers {
     DIRECT.put("process", List.of());
     DIRECT.put("raft", List.of());
     DIRECT.put("storage", List.of("raft"));
-    DIRECT.put("transport", List.of("raft"));
+    DIRECT.put("transport", List.of("raft", "api"));
     DIRECT.put("transport.grpc", List.of("transport", "proto", "security"));
     DIRECT.put("statemachine", List.of());
     DIRECT.put("statemachine.session", List.of("statemachine", "api"));

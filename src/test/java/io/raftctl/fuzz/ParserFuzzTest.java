@@ -1,5 +1,6 @@
 package io.raftctl.fuzz;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.Durations;
@@ -20,7 +21,6 @@ import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
-import io.raftctl.transport.Address;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

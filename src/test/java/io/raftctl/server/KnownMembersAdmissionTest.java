@@ -2,13 +2,13 @@ package io.raftctl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.service.NodeGate;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.ClusterCheck;

@@ -2,12 +2,12 @@ package io.raftctl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.packets.PacketFilter.Peer;
 import io.raftctl.service.NodeGate;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.ChangeMembersRequest;
 import io.raftctl.raft.EntryId;
@@ -13,7 +14,6 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

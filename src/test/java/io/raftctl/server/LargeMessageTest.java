@@ -1,11 +1,11 @@
 package io.raftctl.server;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
-import io.raftctl.transport.Address;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -10,7 +11,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Slow;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -13,7 +14,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.ProcessRun.Order;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

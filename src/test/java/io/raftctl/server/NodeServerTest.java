@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Proxy;
-import io.raftctl.transport.Address;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.BlockRequest;
@@ -16,7 +17,6 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;

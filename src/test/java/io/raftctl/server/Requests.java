@@ -1,6 +1,6 @@
 package io.raftctl.server;
 
-import io.raftctl.transport.Address;
+import io.raftctl.api.Address;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.CommandOutcome;
@@ -11,7 +12,6 @@ import io.raftctl.proto.v1.CommandRequest;
 import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import java.net.InetSocketAddress;

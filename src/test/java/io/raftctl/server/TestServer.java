@@ -1,11 +1,11 @@
 package io.raftctl.server;
 
 import io.grpc.ManagedChannel;
+import io.raftctl.api.Address;
 import io.raftctl.node.NodeListener;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.Transport;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;

@@ -2,10 +2,10 @@ package io.raftctl.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.PeerAdmin.StatusAnswer;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.raftctl.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.transport.Address;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
-import io.raftctl.transport.Address;
+import io.raftctl.api.Address;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 

@@ -2,6 +2,7 @@ package io.raftctl.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;

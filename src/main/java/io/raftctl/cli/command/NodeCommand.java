@@ -1,5 +1,6 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -10,7 +11,6 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.statemachine.exec.ExecSettings;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.Address;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
@@ -10,7 +11,6 @@ import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
-import io.raftctl.transport.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;

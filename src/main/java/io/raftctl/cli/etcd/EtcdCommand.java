@@ -1,5 +1,6 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.command.ForegroundNode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -11,7 +12,6 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.raftctl.cli.etcd;
 
-import io.raftctl.transport.Address;
+import io.raftctl.api.Address;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -1,5 +1,6 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.Address;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeSettings;
@@ -8,7 +9,6 @@ import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Retention;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.store.keyspace.RequestRules;
-import io.raftctl.transport.Address;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;

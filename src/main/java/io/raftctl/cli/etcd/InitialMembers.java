@@ -2,6 +2,7 @@ package io.raftctl.cli.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.Members;
 import io.raftctl.api.PrivateFiles;
@@ -15,7 +16,6 @@ import io.raftctl.client.wire.Endpoint;
 import io.raftctl.raft.NodeId;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.command.EventRecording;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.Console;
@@ -12,7 +13,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.repl.ClusterPages;
 import io.raftctl.repl.Times;
 import io.raftctl.server.live.LiveEvents;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

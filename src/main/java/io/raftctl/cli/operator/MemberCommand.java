@@ -2,6 +2,7 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
@@ -17,7 +18,6 @@ import io.raftctl.client.ClusterView;
 import io.raftctl.client.NodeView;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

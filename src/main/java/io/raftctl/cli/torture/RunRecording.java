@@ -1,6 +1,7 @@
 package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.cli.command.EventRecording;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
@@ -11,7 +12,6 @@ import io.raftctl.torture.Round;
 import io.raftctl.torture.Target;
 import io.raftctl.torture.chart.RunClock;
 import io.raftctl.torture.chart.Span;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

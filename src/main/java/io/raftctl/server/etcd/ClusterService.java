@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.ClusterGrpc;
@@ -24,7 +25,6 @@ import io.raftctl.service.MemberRequest;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RunningMembers;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,8 +1,8 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.api.Address;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.store.keyspace.RequestRules;
-import io.raftctl.transport.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

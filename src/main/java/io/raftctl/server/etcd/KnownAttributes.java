@@ -1,12 +1,12 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

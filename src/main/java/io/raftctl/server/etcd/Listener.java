@@ -1,8 +1,8 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.api.Address;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
-import io.raftctl.transport.Address;
 import org.jspecify.annotations.Nullable;
 
 /// An address on which a node listens only for clients, or only for monitoring.

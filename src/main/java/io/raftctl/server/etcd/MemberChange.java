@@ -1,13 +1,13 @@
 package io.raftctl.server.etcd;
 
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.service.MemberRequest;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

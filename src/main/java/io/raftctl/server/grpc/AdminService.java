@@ -1,6 +1,7 @@
 package io.raftctl.server.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.v1.AdminGrpc;
@@ -22,7 +23,6 @@ import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RunningMembers;
 import io.raftctl.service.ServedNode;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.Link;
 import java.util.function.BiConsumer;
 

@@ -1,5 +1,6 @@
 package io.raftctl.server.http;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
@@ -21,7 +22,6 @@ import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.snapshot.SnapshotHeader;
 import io.raftctl.storage.snapshot.SnapshotWriter;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.Link;
 import java.io.IOException;
 import java.io.OutputStream;

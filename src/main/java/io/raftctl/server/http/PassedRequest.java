@@ -1,9 +1,9 @@
 package io.raftctl.server.http;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.service.RequestException;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,10 +2,10 @@ package io.raftctl.server.live;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.events.EventMerge;
 import io.raftctl.events.Obstacle;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

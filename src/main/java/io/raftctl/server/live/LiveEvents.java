@@ -1,11 +1,11 @@
 package io.raftctl.server.live;
 
 import com.grack.nanojson.JsonArray;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.RequestException;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;

@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.events.Purpose;
-import io.raftctl.transport.Address;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.raftctl.server.packets;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Address;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.raftctl.transport.grpc;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
-import io.raftctl.transport.Address;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes may send messages to this one. Called for each batch, on any thread; must

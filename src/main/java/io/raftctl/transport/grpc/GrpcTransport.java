@@ -1,12 +1,12 @@
 package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.Transport;

@@ -1,6 +1,7 @@
 package io.raftctl.transport.grpc;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.AppendAccepted;
 import io.raftctl.proto.v1.AppendEntries;
 import io.raftctl.proto.v1.AppendRejected;
@@ -31,7 +32,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.members.ConfigurationFormat;
-import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.Address;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.time.Duration;

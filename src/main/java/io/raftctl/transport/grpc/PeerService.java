@@ -2,6 +2,7 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.Address;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
@@ -12,7 +13,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.security.CertifiedName;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import java.util.ArrayList;

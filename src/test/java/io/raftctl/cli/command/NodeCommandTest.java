@@ -2,6 +2,7 @@ package io.raftctl.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.Shell;
@@ -15,7 +16,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.NodeTls.Mode;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.raftctl.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Address;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
@@ -11,7 +12,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.etcd.Retention;
-import io.raftctl.transport.Address;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.raftctl.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
 import io.raftctl.cli.command.EventRecording;
 import io.raftctl.cluster.ClusterDirectory;
 import io.raftctl.cluster.ClusterPlan;
@@ -12,7 +13,6 @@ import io.raftctl.cluster.NodeProcess.State;
 import io.raftctl.cluster.ShellNode;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,6 +3,7 @@ package io.raftctl.cli.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.store.OneNodeStore;
@@ -21,7 +22,6 @@ import io.raftctl.server.Requests;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -1,5 +1,6 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
@@ -9,7 +10,6 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.raftctl.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
-import io.raftctl.transport.Address;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;

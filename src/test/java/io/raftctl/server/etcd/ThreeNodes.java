@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.raftctl.api.Address;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.raft.NodeId;
@@ -10,7 +11,6 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
@@ -16,7 +17,6 @@ import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.transport.Address;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.raftctl.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.server.TestServer;
-import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

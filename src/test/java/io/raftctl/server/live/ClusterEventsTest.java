@@ -3,11 +3,11 @@ package io.raftctl.server.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;

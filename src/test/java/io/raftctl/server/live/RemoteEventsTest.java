@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
@@ -14,7 +15,6 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

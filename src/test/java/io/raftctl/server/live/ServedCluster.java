@@ -1,12 +1,12 @@
 package io.raftctl.server.live;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
 import io.raftctl.server.StartException;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.raftctl.server.packets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
-import io.raftctl.transport.Address;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Namespaces;
 import io.raftctl.testing.Slow;
-import io.raftctl.transport.Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.raftctl.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
-import io.raftctl.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

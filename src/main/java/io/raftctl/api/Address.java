@@ -1,4 +1,4 @@
-package io.raftctl.transport;
+package io.raftctl.api;
 
 import java.net.InetAddress;
 import java.util.Locale;

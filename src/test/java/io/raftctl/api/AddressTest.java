@@ -1,4 +1,4 @@
-package io.raftctl.transport;
+package io.raftctl.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
