@@ -2,6 +2,8 @@ package io.raftctl.api;
 
 import java.net.InetAddress;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The address of a node, written as `HOST:PORT`, with an IPv6 host in brackets.
 ///
@@ -11,6 +13,9 @@ import java.util.Locale;
 /// @param host a name or an IP address, without brackets
 /// @param port 0 to 65535. To listen, 0 means any free port
 public record Address(String host, int port) {
+  private static final Pattern ENDPOINT =
+      Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+):[0-9]{1,5}");
+
   public Address {
     if (host.isEmpty()
         || host.chars().anyMatch(c -> c <= ' ' || c == '/' || c == ',' || c == '=')) {
@@ -52,6 +57,31 @@ public record Address(String host, int port) {
       }
     }
     return address;
+  }
+
+  /// Parses an address that a client is to connect to. Its host must fit into a URL.
+  ///
+  /// @throws IllegalArgumentException if the text is no such address
+  public static Address parseEndpoint(String text) {
+    if (!ENDPOINT.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not HOST:PORT, such as 127.0.0.1:8080 or [::1]:8080");
+    }
+    int port = Integer.parseInt(text.substring(text.lastIndexOf(':') + 1));
+    if (port < 1 || port > 65_535) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not HOST:PORT with a port from 1 to 65535");
+    }
+    return parseNew(text);
+  }
+
+  /// The same for an address that a node names; null if it names none that a client can use.
+  public static @Nullable Address endpointOrNull(@Nullable String text) {
+    try {
+      return text == null ? null : parseEndpoint(text);
+    } catch (IllegalArgumentException e) {
+      return null;
+    }
   }
 
   /// Whether both addresses are equal, regardless of their spelling: upper case, `localhost`, or

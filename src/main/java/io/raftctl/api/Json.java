@@ -2,9 +2,12 @@ package io.raftctl.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads JSON from an untrusted source.
@@ -28,5 +31,22 @@ public final class Json {
   /// The value of a number, or null if there is none.
   public static @Nullable Long number(JsonObject object, String key) {
     return object.get(key) instanceof Number number ? number.longValue() : null;
+  }
+
+  /// The elements of an array as text; empty if there is no array.
+  public static List<String> texts(JsonObject object, String key) {
+    List<String> texts = new ArrayList<>();
+    for (Object element : object.getArray(key, new JsonArray())) {
+      texts.add(String.valueOf(element));
+    }
+    return texts;
+  }
+
+  /// The elements of an array of objects; null if there is no such array.
+  public static @Nullable List<JsonObject> objects(JsonObject object, String key) {
+    JsonArray array = object.getArray(key);
+    return array == null || !array.stream().allMatch(JsonObject.class::isInstance)
+        ? null
+        : array.stream().map(JsonObject.class::cast).toList();
   }
 }

@@ -4,19 +4,39 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of a cluster, according to its leader's log.
 ///
 /// @param removed ids of former members, which cannot be used again
 public record Members(String cluster, List<Member> members, List<String> removed) {
+  /// The part that a member takes in the cluster.
+  public enum Kind {
+    VOTER,
+    LEARNER,
+    /// A learner that is to vote.
+    JOINING,
+    /// A voter that is being removed.
+    LEAVING;
+
+    /// The kind in JSON and in tables.
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /// LEARNER for an unknown text, as a later release may send others.
+    static Kind of(String text) {
+      return Stream.of(values()).filter(it -> it.text().equals(text)).findAny().orElse(LEARNER);
+    }
+  }
+
   /// @param address null if the address is only in the settings of the nodes, and not in the log
-  /// @param role `voter`, `learner`, `joining` for a learner that is to vote, `leaving` for a voter
-  ///   that is being removed
-  public record Member(String id, @Nullable String address, String role) {
+  public record Member(String id, @Nullable String address, Kind kind) {
     public boolean votes() {
-      return role.equals("voter");
+      return kind == Kind.VOTER;
     }
   }
 
@@ -38,23 +58,32 @@ public record Members(String cluster, List<Member> members, List<String> removed
 
   /// Null if the JSON is not such an object.
   public static @Nullable Members of(@Nullable JsonObject json) {
-    JsonArray rows = json == null ? null : json.getArray("members");
+    List<JsonObject> rows = json == null ? null : Json.objects(json, "members");
     if (json == null || rows == null) {
       return null;
     }
     List<Member> members = new ArrayList<>();
-    for (Object row : rows) {
-      if (!(row instanceof JsonObject member)) {
-        return null;
-      }
-      members.add(
-          new Member(
-              member.getString("id", "?"),
-              member.getString("address"),
-              member.getString("role", "?")));
+    for (JsonObject row : rows) {
+      Kind kind = Kind.of(row.getString("role", ""));
+      members.add(new Member(row.getString("id", "?"), row.getString("address"), kind));
     }
-    List<String> removed = new ArrayList<>();
-    json.getArray("removed", new JsonArray()).forEach(id -> removed.add(String.valueOf(id)));
-    return new Members(json.getString("cluster", ""), members, removed);
+    return new Members(json.getString("cluster", ""), members, Json.texts(json, "removed"));
+  }
+
+  /// The answer to `GET /v1/members` (docs/use/http.md).
+  public JsonObject json() {
+    JsonArray rows = new JsonArray();
+    for (Member member : members) {
+      JsonObject row = new JsonObject();
+      row.put("id", member.id());
+      row.put("address", member.address());
+      row.put("role", member.kind().text());
+      rows.add(row);
+    }
+    JsonObject json = new JsonObject();
+    json.put("cluster", cluster);
+    json.put("members", rows);
+    json.put("removed", new JsonArray(removed));
+    return json;
   }
 }

@@ -2,21 +2,26 @@ package io.raftctl.api;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one node, as the node reports it.
+/// The status of one node, as the node reports it. Its JSON is the answer to `GET /v1/status`
+/// (docs/use/http.md).
 ///
-/// @param role `leader`, `candidate`, `follower` or another role of the node's status
 /// @param leader the leader of `term` as far as the node knows, or null; a leader names itself
 /// @param lastTerm the term of the last entry; 0 for an empty log
 /// @param blocked whether all links of the node are cut
 /// @param blockedLinks the single directions that are cut at this node, each as `FROM>TO`
 public record NodeReport(
     String id,
-    String role,
+    Role nodeRole,
     long term,
     @Nullable String leader,
     long commitIndex,
@@ -24,40 +29,250 @@ public record NodeReport(
     long lastIndex,
     long lastTerm,
     boolean blocked,
-    Set<String> blockedLinks) {
+    Set<String> blockedLinks,
+    Details details) {
   /// Sorts the node with the newest log last, which would win an election (§5.4.1). Its list of
   /// members counts for the cluster.
   public static final Comparator<NodeReport> NEWEST_LOG_LAST =
       Comparator.comparingLong(NodeReport::lastTerm).thenComparingLong(NodeReport::lastIndex);
 
-  /// @param status a node's answer to `GET /v1/status` (docs/use/http.md)
-  public static NodeReport of(JsonObject status) {
-    TreeSet<String> links = new TreeSet<>();
-    for (Object link : status.getArray("blockedLinks", new JsonArray())) {
-      links.add(String.valueOf(link));
+  /// The parts of the status that do not decide who leads. A text is empty if it does not apply.
+  ///
+  /// @param firstIndex the first entry of the log; earlier ones are in a snapshot
+  /// @param program the state of the program that is the state machine
+  /// @param damage the entries that the node's disk has lost
+  /// @param awaitedTerms the nodes that must report their terms before this node votes again,
+  ///   because its own term and vote are lost; null if it has them
+  /// @param membersWithOldFormats the members of an older release; only a leader knows them
+  /// @param formats the newest version of the formats that the node understands; null if a node of
+  ///   release 0.1.0 gives the report
+  /// @param undropped the nodes whose packets still pass, although this node is blocked
+  /// @param droppedByFault the number of messages that were dropped at a cut link
+  /// @param name the name that clients of etcd see
+  public record Details(
+      String cluster,
+      String address,
+      long firstIndex,
+      long snapshotIndex,
+      String program,
+      String damage,
+      boolean diskFull,
+      boolean memoryFull,
+      @Nullable List<String> awaitedTerms,
+      List<String> membersWithOldFormats,
+      @Nullable Long formats,
+      List<String> undropped,
+      long droppedByFault,
+      SortedMap<String, Long> roundTripMicros,
+      String name,
+      List<String> clientUrls) {
+    private static final Details NONE = of(new JsonObject());
+
+    private static Details of(JsonObject json) {
+      TreeMap<String, Long> roundTrips = new TreeMap<>();
+      for (Map.Entry<String, Object> peer :
+          json.getObject("roundTripMicros", new JsonObject()).entrySet()) {
+        if (peer.getValue() instanceof Number micros) {
+          roundTrips.put(peer.getKey(), micros.longValue());
+        }
+      }
+      return new Details(
+          json.getString("cluster", ""),
+          json.getString("address", ""),
+          json.getLong("firstIndex", 1),
+          json.getLong("snapshotIndex"),
+          json.getString("program", ""),
+          json.getString("damage", ""),
+          json.getBoolean("diskFull"),
+          json.getBoolean("memoryFull"),
+          json.has("awaitedTerms") ? Json.texts(json, "awaitedTerms") : null,
+          Json.texts(json, "membersWithOldFormats"),
+          Json.number(json, "formats"),
+          Json.texts(json, "undropped"),
+          json.getLong("droppedByFault"),
+          roundTrips,
+          json.getString("name", ""),
+          Json.texts(json, "clientUrls"));
     }
+  }
+
+  /// A report without details, such as that of a simulated node.
+  public NodeReport(
+      String id,
+      Role role,
+      long term,
+      @Nullable String leader,
+      long commitIndex,
+      long appliedIndex,
+      long lastIndex,
+      long lastTerm,
+      boolean blocked,
+      Set<String> blockedLinks) {
+    this(
+        id,
+        role,
+        term,
+        leader,
+        commitIndex,
+        appliedIndex,
+        lastIndex,
+        lastTerm,
+        blocked,
+        blockedLinks,
+        Details.NONE);
+  }
+
+  /// The same, with the role as text.
+  public NodeReport(
+      String id,
+      String role,
+      long term,
+      @Nullable String leader,
+      long commitIndex,
+      long appliedIndex,
+      long lastIndex,
+      long lastTerm,
+      boolean blocked,
+      Set<String> blockedLinks) {
+    this(
+        id,
+        Role.of(role),
+        term,
+        leader,
+        commitIndex,
+        appliedIndex,
+        lastIndex,
+        lastTerm,
+        blocked,
+        blockedLinks);
+  }
+
+  /// The role as text.
+  public String role() {
+    return nodeRole.text();
+  }
+
+  /// Whether the JSON is the status of a node.
+  public static boolean isStatus(JsonObject json) {
+    return json.has("id") && json.has("role");
+  }
+
+  public static NodeReport of(JsonObject json) {
     return new NodeReport(
-        status.getString("id", ""),
-        status.getString("role", ""),
-        status.getLong("term"),
-        status.getString("leader"),
-        status.getLong("commitIndex"),
-        status.getLong("appliedIndex"),
-        status.getLong("lastIndex"),
+        json.getString("id", "?"),
+        Role.of(json.getString("role", "")),
+        json.getLong("term"),
+        json.getString("leader"),
+        json.getLong("commitIndex"),
+        json.getLong("appliedIndex"),
+        json.getLong("lastIndex"),
         // Release 0.1.0 does not report it. The term of the node is nearly always the same.
-        status.getLong("lastTerm", status.getLong("term")),
-        status.getBoolean("blocked"),
-        links);
+        json.getLong("lastTerm", json.getLong("term")),
+        json.getBoolean("blocked"),
+        new TreeSet<>(Json.texts(json, "blockedLinks")),
+        Details.of(json));
+  }
+
+  /// Fields for unusual conditions are left out while they do not apply.
+  public JsonObject json() {
+    JsonObject json = new JsonObject();
+    json.put("cluster", details.cluster);
+    json.put("id", id);
+    json.put("address", details.address);
+    json.put("role", nodeRole.text());
+    json.put("term", term);
+    json.put("commitIndex", commitIndex);
+    json.put("appliedIndex", appliedIndex);
+    json.put("lastIndex", lastIndex);
+    json.put("lastTerm", lastTerm);
+    json.put("firstIndex", details.firstIndex);
+    json.put("snapshotIndex", details.snapshotIndex);
+    putIf(!details.program.isEmpty(), "program", details.program, json);
+    putIf(!details.damage.isEmpty(), "damage", details.damage, json);
+    putIf(details.diskFull, "diskFull", true, json);
+    putIf(details.memoryFull, "memoryFull", true, json);
+    json.put("blocked", blocked);
+    json.put("leader", leader);
+    json.put("blockedLinks", new JsonArray(new TreeSet<>(blockedLinks)));
+    if (details.awaitedTerms != null) {
+      json.put("rejoining", true);
+      json.put("awaitedTerms", new JsonArray(details.awaitedTerms));
+    }
+    putIfAny("membersWithOldFormats", details.membersWithOldFormats, json);
+    putIf(details.formats != null, "formats", details.formats, json);
+    putIfAny("undropped", details.undropped, json);
+    json.put("droppedByFault", details.droppedByFault);
+    JsonObject roundTrips = new JsonObject(details.roundTripMicros);
+    putIf(!roundTrips.isEmpty(), "roundTripMicros", roundTrips, json);
+    putIf(!details.name.isEmpty(), "name", details.name, json);
+    putIfAny("clientUrls", details.clientUrls, json);
+    return json;
+  }
+
+  /// The fields that every status has, all null, for a node that did not answer.
+  static JsonObject jsonOfSilentNode() {
+    JsonObject json = of(new JsonObject(Map.of("formats", 0))).json();
+    json.replaceAll((_, _) -> null);
+    return json;
+  }
+
+  private static void putIf(
+      boolean applies, String field, @Nullable Object value, JsonObject json) {
+    if (applies) {
+      json.put(field, value);
+    }
+  }
+
+  private static void putIfAny(String field, List<String> values, JsonObject json) {
+    putIf(!values.isEmpty(), field, new JsonArray(values), json);
+  }
+
+  /// The unusual conditions of this node, in a line each. If the state machine is a program, its
+  /// state is always among them.
+  public List<String> conditions() {
+    List<String> lines = new ArrayList<>();
+    if (!details.damage.isEmpty()) {
+      lines.add("disk of " + id + ": " + details.damage);
+    }
+    if (details.diskFull) {
+      lines.add("disk of " + id + ": it is full; the node takes no commands");
+    }
+    if (details.memoryFull) {
+      lines.add(
+          "memory of %s: it is full or at its quota; the node takes at most commands that free some, such as deletions"
+              .formatted(id));
+    }
+    if (details.awaitedTerms != null) {
+      lines.add(
+          "node %s has lost its term and vote; it does not vote or commit until %s"
+              .formatted(
+                  id,
+                  details.awaitedTerms.isEmpty()
+                      ? "it gets a snapshot in place of its lost one"
+                      : "nodes " + String.join(", ", details.awaitedTerms) + " answer"));
+    }
+    if (!blocked && !blockedLinks.isEmpty()) {
+      lines.add("links of %s: cut on request: %s".formatted(id, String.join(", ", blockedLinks)));
+    }
+    if (!details.undropped.isEmpty()) {
+      lines.add(
+          "node %s does not drop the packets of nodes %s yet; their links are cut inside the process"
+              .formatted(id, String.join(", ", details.undropped)));
+    }
+    if (!details.program.isEmpty()) {
+      lines.add("program of " + id + ": " + details.program);
+    }
+    return lines;
   }
 
   public boolean leads() {
-    return role.equals("leader");
+    return nodeRole == Role.LEADER;
   }
 
   /// Whether this node is in the leader's term and has no other leader. A follower that knows no
   /// leader yet counts, too: it may just have voted for this one.
   boolean follows(Observation.Leader candidate) {
-    boolean undecided = leader == null && role.equals("follower");
+    boolean undecided = leader == null && nodeRole == Role.FOLLOWER;
     return term == candidate.term() && (undecided || candidate.id().equals(leader));
   }
 

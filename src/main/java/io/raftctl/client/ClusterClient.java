@@ -1,11 +1,13 @@
 package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.TokenList;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.wire.Deadline;

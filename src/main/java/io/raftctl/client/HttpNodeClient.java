@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.TokenList;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.wire.Deadline;
 import io.raftctl.client.wire.Endpoint;
@@ -284,7 +286,8 @@ public final class HttpNodeClient {
   /// @param parse gives null for an answer of another shape
   <T> T object(Exchange.Result result, Function<@Nullable JsonObject, @Nullable T> parse)
       throws ClusterException {
-    return answer(result, body -> parse.apply(Json.object(body)));
+    return answer(
+        result, body -> Json.object(body) instanceof JsonObject json ? parse.apply(json) : null);
   }
 
   private static ClusterException denied(Distrusted distrusted) {

@@ -1,10 +1,10 @@
 package io.raftctl.torture;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.client.BlockedLinks;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -42,9 +42,9 @@ final class RemoteCluster {
     Members members = client(given).members();
     SortedMap<String, String> addresses = new TreeMap<>();
     for (Members.Member member : members.members()) {
-      if (!member.votes() && !member.role().equals("learner")) {
+      if (!member.votes() && member.kind() != Members.Kind.LEARNER) {
         throw ClusterException.unavailable(
-            "the members are changing: node %s is %s".formatted(member.id(), member.role()),
+            "the members are changing: node %s is %s".formatted(member.id(), member.kind().text()),
             "try again when 'raftctl member ls' shows voters and learners only");
       }
       if (member.address() != null) {

@@ -3,6 +3,7 @@ package io.raftctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.Members;
 import io.raftctl.client.wire.Endpoint;
 import io.raftctl.client.wire.Exchange;

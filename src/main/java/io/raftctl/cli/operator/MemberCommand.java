@@ -231,7 +231,7 @@ public final class MemberCommand implements Subcommand {
 
   private static ExitCode print(Members members, Report report) {
     if (report.json()) {
-      report.line(json(members));
+      report.line(members.json());
     } else {
       table(members).lines().forEach(report::line);
     }
@@ -242,26 +242,8 @@ public final class MemberCommand implements Subcommand {
     Table table = new Table("ID", "ADDRESS", "MEMBER");
     for (Members.Member member : members.members()) {
       String address = member.address();
-      table.row(member.id(), address == null ? "-" : address, member.role());
+      table.row(member.id(), address == null ? "-" : address, member.kind().text());
     }
     return table;
-  }
-
-  private static JsonObject json(Members members) {
-    JsonArray rows = new JsonArray();
-    for (Members.Member member : members.members()) {
-      JsonObject row = new JsonObject();
-      row.put("id", member.id());
-      row.put("address", member.address());
-      row.put("role", member.role());
-      rows.add(row);
-    }
-    JsonArray removed = new JsonArray();
-    removed.addAll(members.removed());
-    JsonObject json = new JsonObject();
-    json.put("cluster", members.cluster());
-    json.put("members", rows);
-    json.put("removed", removed);
-    return json;
   }
 }

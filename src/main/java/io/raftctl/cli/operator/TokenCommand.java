@@ -2,6 +2,7 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.TokenList;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -10,7 +11,6 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.TokenList;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import java.io.IOException;
@@ -104,7 +104,7 @@ public final class TokenCommand implements Subcommand {
                     ClusterException.unavailable(
                         "the token was revoked at once", "create another one"));
     if (report.json()) {
-      JsonObject json = json(created);
+      JsonObject json = created.json();
       json.put("token", token);
       report.line(json);
     } else {
@@ -163,7 +163,7 @@ public final class TokenCommand implements Subcommand {
   private static ExitCode print(TokenList list, Report report) {
     if (report.json()) {
       JsonArray rows = new JsonArray();
-      list.tokens().forEach(token -> rows.add(json(token)));
+      list.tokens().forEach(token -> rows.add(token.json()));
       report.line(JsonObject.builder().value("tokens", rows).done());
     } else {
       Table table = new Table("ID", "NAME", "ROLES", "PREFIX");
@@ -178,14 +178,5 @@ public final class TokenCommand implements Subcommand {
 
   private static String dash(String text) {
     return text.isEmpty() ? "-" : Report.oneLine(text);
-  }
-
-  private static JsonObject json(TokenList.Token token) {
-    return JsonObject.builder()
-        .value("id", token.id())
-        .value("name", token.name())
-        .value("roles", new JsonArray(token.roles()))
-        .value("prefix", token.prefix())
-        .done();
   }
 }

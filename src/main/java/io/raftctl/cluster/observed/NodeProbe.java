@@ -1,9 +1,9 @@
 package io.raftctl.cluster.observed;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
-import io.raftctl.client.BlockedLinks;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.HttpNodeClient;
 import io.raftctl.client.NodeView;

@@ -185,6 +185,6 @@ public final class ProcessNemesis implements Nemesis {
 
   private boolean votes(String id) throws ClusterException {
     return client.members().members().stream()
-        .anyMatch(member -> member.id().equals(id) && member.role().equals("voter"));
+        .anyMatch(member -> member.id().equals(id) && member.votes());
   }
 }

@@ -1,0 +1,140 @@
+package io.raftctl.api;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The status of the whole cluster, as one node has collected it from the others. Its JSON is the
+/// answer to `GET /v1/cluster` (docs/use/http.md).
+///
+/// @param cluster the cluster's id
+/// @param leader the leader by [Observation#leader()], or null
+/// @param term the term of the leader, or the highest term of any node if there is no leader
+/// @param nodes all members, in the order of their ids
+public record ClusterStatus(String cluster, @Nullable String leader, long term, List<Row> nodes) {
+  /// @param address the address at which the cluster reaches the node; null if it is not known
+  /// @param report null if the node did not answer
+  /// @param lag the number of committed entries that the node has yet to apply
+  public record Row(String id, @Nullable String address, @Nullable NodeReport report, long lag) {
+    public boolean reachable() {
+      return report != null;
+    }
+
+    /// The cluster and its leader are named once for all rows.
+    public JsonObject json() {
+      JsonObject json = report == null ? NodeReport.jsonOfSilentNode() : report.json();
+      json.remove("cluster");
+      json.remove("leader");
+      json.put("id", id);
+      json.put("address", address);
+      json.put("lag", report == null ? null : lag);
+      json.put("reachable", report != null);
+      return json;
+    }
+  }
+
+  public ClusterStatus {
+    nodes = List.copyOf(nodes);
+  }
+
+  /// @param addresses the addresses of all members, in the order of their ids
+  public static ClusterStatus of(String cluster, Map<String, String> addresses, Observation seen) {
+    long committed = seen.answers().stream().mapToLong(NodeReport::commitIndex).max().orElse(0);
+    long termMax = seen.answers().stream().mapToLong(NodeReport::term).max().orElse(0);
+    List<Row> rows = new ArrayList<>();
+    addresses.forEach(
+        (id, address) -> {
+          NodeReport report = seen.node(id).orElse(null);
+          long lag = report == null ? 0 : Math.max(0, committed - report.appliedIndex());
+          rows.add(new Row(id, address, report, lag));
+        });
+    return seen.leader()
+        .map(leader -> new ClusterStatus(cluster, leader.id(), leader.term(), rows))
+        .orElse(new ClusterStatus(cluster, null, termMax, rows));
+  }
+
+  /// Null if the JSON is not such an object.
+  public static @Nullable ClusterStatus of(JsonObject json) {
+    List<JsonObject> nodes = Json.objects(json, "nodes");
+    if (nodes == null) {
+      return null;
+    }
+    String leader = json.getString("leader");
+    List<Row> rows = new ArrayList<>();
+    for (JsonObject node : nodes) {
+      node.put("leader", leader);
+      NodeReport report = node.getBoolean("reachable") ? NodeReport.of(node) : null;
+      rows.add(
+          new Row(
+              node.getString("id", "?"), node.getString("address"), report, node.getLong("lag")));
+    }
+    return new ClusterStatus(json.getString("cluster", ""), leader, json.getLong("term"), rows);
+  }
+
+  public JsonObject json() {
+    JsonObject json = new JsonObject();
+    json.put("cluster", cluster);
+    json.put("leader", leader);
+    json.put("term", term);
+    json.put("nodes", new JsonArray(nodes.stream().map(Row::json).toList()));
+    return json;
+  }
+
+  public Optional<Row> node(String id) {
+    return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
+  }
+
+  public List<String> ids() {
+    return nodes.stream().map(Row::id).toList();
+  }
+
+  /// The reports of the nodes that answered.
+  public List<NodeReport> reports() {
+    return nodes.stream().flatMap(node -> Stream.ofNullable(node.report())).toList();
+  }
+
+  /// The reports, for conclusions from them. A node that did not answer counts as a voter that may
+  /// be running.
+  public Observation observation() {
+    TreeSet<String> voters = new TreeSet<>(ids());
+    TreeSet<String> silent = new TreeSet<>(ids());
+    for (NodeReport report : reports()) {
+      silent.remove(report.id());
+      if (report.nodeRole() == Role.LEARNER) {
+        voters.remove(report.id());
+      }
+    }
+    return new Observation(voters, reports(), silent);
+  }
+
+  /// Names the nodes of an earlier release, as in "node 2 runs an earlier release". Empty if there
+  /// are none. The cluster uses new formats once they are upgraded.
+  public String earlierReleases() {
+    TreeSet<String> earlier = new TreeSet<>();
+    List<NodeReport> reports = reports();
+    long newest = reports.stream().mapToLong(node -> formats(node, 0)).max().orElse(0);
+    for (NodeReport node : reports) {
+      earlier.addAll(node.details().membersWithOldFormats());
+      if (formats(node, newest) < newest) {
+        earlier.add(node.id());
+      }
+    }
+    List<String> ids = ids().stream().filter(earlier::contains).toList();
+    return switch (ids.size()) {
+      case 0 -> "";
+      case 1 -> "node " + ids.getFirst() + " runs an earlier release";
+      default -> "nodes " + String.join(", ", ids) + " run an earlier release";
+    };
+  }
+
+  private static long formats(NodeReport node, long unknown) {
+    Long formats = node.details().formats();
+    return formats == null ? unknown : formats;
+  }
+}

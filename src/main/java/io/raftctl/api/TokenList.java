@@ -1,0 +1,47 @@
+package io.raftctl.api;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The access tokens of a cluster. Its JSON is the answer of the routes below `/v1/tokens`.
+///
+/// @param late ids of the nodes that did not confirm a change in time; empty if nothing was changed
+public record TokenList(List<Token> tokens, List<String> late) {
+  /// @param name the purpose or the owner; may be empty
+  /// @param prefix the token gives access only to keys that begin with it; empty for all keys
+  public record Token(String id, String name, List<String> roles, String prefix) {
+    private static Token of(JsonObject json) {
+      return new Token(
+          json.getString("id", "?"),
+          json.getString("name", ""),
+          Json.texts(json, "roles"),
+          json.getString("prefix", ""));
+    }
+
+    public JsonObject json() {
+      return JsonObject.builder()
+          .value("id", id)
+          .value("name", name)
+          .value("roles", new JsonArray(roles))
+          .value("prefix", prefix)
+          .done();
+    }
+  }
+
+  /// Null if the JSON is not such an object.
+  public static @Nullable TokenList of(JsonObject json) {
+    List<JsonObject> rows = Json.objects(json, "tokens");
+    return rows == null
+        ? null
+        : new TokenList(rows.stream().map(Token::of).toList(), Json.texts(json, "late"));
+  }
+
+  public JsonObject json() {
+    return JsonObject.builder()
+        .value("tokens", new JsonArray(tokens.stream().map(Token::json).toList()))
+        .value("late", new JsonArray(late))
+        .done();
+  }
+}
