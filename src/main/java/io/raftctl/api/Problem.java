@@ -25,6 +25,20 @@ public record Problem(
     this(code, message, hint, requestId, null, null);
   }
 
+  /// Reads the answer of a node; null if the JSON is no problem.
+  public static @Nullable Problem fromJson(JsonObject json) {
+    String code = json.getString("code");
+    return code == null
+        ? null
+        : new Problem(
+            ErrorCode.of(code),
+            json.getString("message", code),
+            json.getString("hint", ""),
+            null, // A client knows the id of its request.
+            json.getString("leader"),
+            Address.endpointOrNull(json.getString("leaderAddress")));
+  }
+
   /// The problem as a node sends it (docs/use/http.md).
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
@@ -59,9 +73,16 @@ public record Problem(
     return new Problem(code, message, hint, request, leader, leaderAddress);
   }
 
+  /// The same problem with this hint, if it has none of its own.
+  public Problem orHint(String other) {
+    return hint.isEmpty()
+        ? new Problem(code, message, other, requestId, leader, leaderAddress)
+        : this;
+  }
+
   /// The problem of a command that is too large for every node.
   public static Problem tooLarge() {
-    String size = "the command is larger than " + CommandSize.BYTES_MAX + " bytes (1 MiB)";
+    String size = "the command is larger than " + CommandSize.BYTES_MAX + " bytes (1.5 MiB)";
     return new Problem(ErrorCode.TOO_LARGE, size, "split it into smaller commands");
   }
 
