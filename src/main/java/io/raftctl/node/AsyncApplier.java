@@ -298,7 +298,7 @@ public final class AsyncApplier implements Applier {
       machine.idle();
       return false;
     }
-    machine.ready();
+    machine.awaitReady();
     applyNext();
     return true;
   }

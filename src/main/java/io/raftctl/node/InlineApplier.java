@@ -133,8 +133,7 @@ public final class InlineApplier implements Applier {
           };
       applied = entry.id();
       pending.applied(entry, outcome);
-      ends =
-          outcome instanceof Answer.Done done && done.reply().text().length() > SHORT_REPLY_CHARS;
+      ends = outcome instanceof Answer.Done done && done.reply().isLongerThan(SHORT_REPLY_CHARS);
     }
     answerReads();
   }

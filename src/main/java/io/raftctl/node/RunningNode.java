@@ -22,7 +22,9 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.repair.Damage;
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
@@ -123,7 +125,7 @@ public final class RunningNode implements Node {
     this.machine = machine;
     this.applying = new AsyncApplierThread("apply-" + config.id(), this::halt);
     AsyncApplier asyncApplier =
-        machine.mayBlock()
+        machine instanceof ExternalMachine external
             ? new AsyncApplier(
                 sessions,
                 store,
@@ -132,7 +134,7 @@ public final class RunningNode implements Node {
                 applying::wake,
                 inbox::wake,
                 inbox::put,
-                new ReplyWatch(machine.replyTimeout().dividedBy(tick), machine::lose))
+                new ReplyWatch(external.replyTimeout().dividedBy(tick), external::discardState))
             : null;
     this.asyncApplier = asyncApplier;
     Applier applier =
@@ -155,7 +157,9 @@ public final class RunningNode implements Node {
             pending,
             applier,
             snapshots,
-            new MemoryGuard(new HeapMemory(), machine::quotaPermille, machine::frees));
+            machine instanceof StoreMachine keys
+                ? new MemoryGuard(new HeapMemory(), keys::quotaPermille, keys::frees)
+                : new MemoryGuard(new HeapMemory(), () -> 0, _ -> false));
     this.status = takeStatus();
     this.notices = new StatusNotices(listener, counters);
     notices.noticeDamage(config.id(), Damage.NONE, status.damage());
@@ -238,11 +242,10 @@ public final class RunningNode implements Node {
   }
 
   private @Nullable String reasonToRefuse(SessionCommand command) {
-    return switch (command) {
-      case SessionCommand.Plain plain -> machine.reasonToRefuse(plain.command());
-      case SessionCommand.Once once -> machine.reasonToRefuse(once.command());
-      case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> null;
-    };
+    byte[] bytes = command.machineCommand();
+    return bytes != null && machine instanceof StoreMachine keys
+        ? keys.reasonToRefuse(bytes)
+        : null;
   }
 
   @Override
@@ -392,7 +395,9 @@ public final class RunningNode implements Node {
     try {
       thread.join();
       applying.stop();
-      machine.close();
+      if (machine instanceof ExternalMachine external) {
+        external.close();
+      }
       applying.join();
       syncThread.close();
       saving.close();

@@ -239,7 +239,7 @@ final class NodeRun implements AutoCloseable {
   private Applier asyncApplier(
       SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
     long ticksMax = 10L * world.config().core().electionTicks();
-    ReplyWatch replies = new ReplyWatch(ticksMax, observed::lose);
+    ReplyWatch replies = new ReplyWatch(ticksMax, observed::discardState);
     AsyncApplier applier =
         new AsyncApplier(
             machine,

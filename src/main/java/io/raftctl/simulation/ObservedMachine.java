@@ -5,7 +5,7 @@ import io.raftctl.simulation.invariants.Safety;
 import io.raftctl.simulation.invariants.TurnWork;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state machine, whose commands, replies and states are compared with those of the other
 /// nodes.
-final class ObservedMachine implements StateMachine {
+final class ObservedMachine implements StoreMachine {
   /// One in this many commands makes an external state machine lose its state.
   private static final int LOSS_RARITY = 300;
 
@@ -54,7 +54,7 @@ final class ObservedMachine implements StateMachine {
   public Reply apply(long index, byte[] command) {
     if (index == lostAt && lossesLeft > 0) {
       lossesLeft--;
-      lose();
+      discardState();
       throw new MachineLostException("lost again at " + index);
     }
     if (node.losesMachine() && index > keepsStateTo && node.random().nextInt(LOSS_RARITY) == 0) {
@@ -125,7 +125,31 @@ final class ObservedMachine implements StateMachine {
   }
 
   @Override
-  public void lose() {
+  public boolean prepare(byte[] command) {
+    return machine.prepare(command);
+  }
+
+  @Override
+  public @Nullable String reasonToRefuse(byte[] command) {
+    return machine.reasonToRefuse(command);
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return machine.frees(command);
+  }
+
+  @Override
+  public int quotaPermille() {
+    return machine.quotaPermille();
+  }
+
+  @Override
+  public void beginRestored(long revision) {
+    machine.beginRestored(revision);
+  }
+
+  void discardState() {
     machine = new KeyValueStore();
     lost = true;
     observed = null;

@@ -10,7 +10,6 @@ import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,7 +115,7 @@ final class StoreClients {
 
   private void answered(Reply reply, long floor, Runnable ended) {
     try {
-      Result result = ResultFormat.decode(reply);
+      Result result = Result.of(reply);
       sees(result.revision(), floor);
     } catch (StoreException refusal) {
       // The history checks whether it was justified.

@@ -1,13 +1,12 @@
 package io.raftctl.statemachine;
 
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine's answer to a command: positive or negative, with a text for the client. The
-/// text may be empty and may contain any character.
+/// The state machine's answer to a command: positive or negative, with a text or a typed result.
+/// The text may be empty and may contain any character.
 ///
 /// The answer to a read may be as long as the state is large. Such a reply refers to an immutable
 /// [StateMachine.State], and creates its text piece by piece, on any thread and as often as needed.
@@ -15,22 +14,32 @@ public final class Reply {
   private static final int PIECE_CHARS = 16 << 10;
 
   private final boolean ok;
+  private final Content content;
 
-  /// Null if the text is created from `source`.
-  private final @Nullable String text;
+  private sealed interface Content {}
 
-  /// Empty if `text` is set.
-  private final Iterable<String> source;
+  private record Text(String text) implements Content {}
 
-  private Reply(boolean ok, @Nullable String text, Iterable<String> source) {
+  private record LateText(Iterable<String> pieces) implements Content {}
+
+  /// An immutable result that is no text.
+  public non-sealed interface Typed extends Content {
+    /// The result in the form in which sessions store it, and in which `/v1/submit` and the stream
+    /// send it.
+    String stored();
+
+    /// The estimated memory of the keys and values in the result.
+    long bytes();
+  }
+
+  private Reply(boolean ok, Content content) {
     this.ok = ok;
-    this.text = text;
-    this.source = source;
+    this.content = content;
   }
 
   /// @param ok false for a negative answer: not found, comparison failed, not understood
   public Reply(boolean ok, String text) {
-    this(ok, text, List.of());
+    this(ok, new Text(text));
   }
 
   public static Reply ok(String text) {
@@ -41,11 +50,15 @@ public final class Reply {
     return new Reply(false, text);
   }
 
+  public static Reply typed(boolean ok, Typed result) {
+    return new Reply(ok, result);
+  }
+
   /// A positive answer whose text is created on demand.
   ///
   /// @param pieces the text in pieces of bounded length; equal each time and on every thread
   public static Reply madeLater(Iterable<String> pieces) {
-    return new Reply(true, null, pieces);
+    return new Reply(true, new LateText(pieces));
   }
 
   /// Whether the answer is positive.
@@ -53,20 +66,39 @@ public final class Reply {
     return ok;
   }
 
+  /// The typed result; null if the reply is text, or comes from a session.
+  public @Nullable Typed typed() {
+    return content instanceof Typed result ? result : null;
+  }
+
   /// Whether the text is created on demand. That may take long, so a thread with other duties must
   /// not do it.
   public boolean isMadeLater() {
-    return text == null;
+    return content instanceof LateText;
   }
 
-  /// The whole text.
+  /// Whether the reply has more characters, or bytes of keys and values, than a limit. It creates
+  /// no text.
+  public boolean isLongerThan(int limit) {
+    return switch (content) {
+      case Text(String text) -> text.length() > limit;
+      case Typed result -> result.bytes() > limit;
+      case LateText _ -> true;
+    };
+  }
+
+  /// The whole text. For a typed result, this is [Typed#stored], which is not meant for people.
   public String text() {
-    return text == null ? String.join("", source) : text;
+    return switch (content) {
+      case Text(String text) -> text;
+      case Typed result -> result.stored();
+      case LateText(Iterable<String> pieces) -> String.join("", pieces);
+    };
   }
 
   /// The text in pieces. No piece ends within a character.
   public Iterable<String> pieces() {
-    return text == null ? source : () -> new Pieces(text);
+    return content instanceof LateText(Iterable<String> pieces) ? pieces : () -> new Pieces(text());
   }
 
   @Override
@@ -81,7 +113,7 @@ public final class Reply {
 
   @Override
   public String toString() {
-    return (ok ? "ok: " : "no: ") + text();
+    return (ok ? "ok: " : "no: ") + (content instanceof Typed result ? result : text());
   }
 
   /// Splits an existing text.

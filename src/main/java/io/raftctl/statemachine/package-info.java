@@ -1,8 +1,9 @@
 /// The interface between the log and the replicated application.
 /// [io.raftctl.statemachine.StateMachine] runs committed commands, and
-/// [io.raftctl.statemachine.Reply] is its answer. `store` contains the built-in key-value store.
-/// `session` wraps every state machine, and runs each request of a session at most once. `exec`
-/// runs a separate program as the state machine, and `token` has the access tokens.
+/// [io.raftctl.statemachine.Reply] is its answer. Two interfaces extend it: one for the built-in
+/// store, and one for a program of the user. `session` wraps every state machine, and runs each
+/// request of a session at most once. `exec` runs a separate program as the state machine, and
+/// `token` has the access tokens.
 ///
 /// Only `session` imports another layer, `request`. All but `exec` are deterministic: they depend
 /// on no clock, thread, locale or hash order.

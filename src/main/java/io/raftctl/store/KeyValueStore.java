@@ -1,7 +1,7 @@
 package io.raftctl.store;
 
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.store.StoreCommand.Cas;
 import io.raftctl.store.StoreCommand.Del;
 import io.raftctl.store.StoreCommand.Get;
@@ -17,7 +17,6 @@ import io.raftctl.store.keyspace.LongDeletion;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The thread that applies the log replaces the state with each write. The state itself is
 /// immutable ([KeySpace]), so a snapshot of it can be written while writes continue.
-public final class KeyValueStore implements StateMachine {
+public final class KeyValueStore implements StoreMachine {
   /// The reply for a key that does not exist.
   public static final String MISSING = "(not found)";
 
@@ -60,8 +59,8 @@ public final class KeyValueStore implements StateMachine {
   /// reads.
   private static final int SHORT_VALUE_BYTES = 16 << 10;
 
-  /// The largest result of a request in the log, by [Result#bytes]. Each node encodes it between
-  /// two heartbeats. The limit is part of the replicated state machine.
+  /// The largest result of a request in the log, by [Result#bytes]. Each node may store it in a
+  /// session between two heartbeats. The limit is part of the replicated state machine.
   private static final long RESULT_BYTES_MAX = 10 << 20;
 
   private final long quotaBytes;
@@ -154,11 +153,10 @@ public final class KeyValueStore implements StateMachine {
       if (applied.result().bytes() > RESULT_BYTES_MAX) {
         throw new StoreException(StoreException.Code.RESULT_TOO_LARGE);
       }
-      Reply reply = ResultFormat.encode(applied.result());
       replace(applied.next());
-      return reply;
+      return applied.result().reply();
     } catch (StoreException e) {
-      return ResultFormat.encode(e);
+      return e.reply();
     } catch (IOException e) {
       return notUnderstood("the request cannot be read");
     }

@@ -16,9 +16,9 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
@@ -31,6 +31,7 @@ import io.raftctl.store.KeyValueStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class AsyncApplierTest {
   /// A store that can lose its state at the next command.
-  private static final class Forgetful implements StateMachine {
+  private static final class Forgetful implements ExternalMachine {
     private KeyValueStore store = new KeyValueStore();
     private final List<Long> ran = new ArrayList<>();
     private int statesMade;
@@ -46,12 +47,29 @@ class AsyncApplierTest {
     private Runnable start = () -> {};
 
     @Override
-    public boolean mayBlock() {
+    public boolean savable() {
       return true;
     }
 
     @Override
-    public void ready() {
+    public void termBegins(long term) {}
+
+    @Override
+    public void idle() {}
+
+    @Override
+    public Duration replyTimeout() {
+      return Duration.ZERO;
+    }
+
+    @Override
+    public void discardState() {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void awaitReady() {
       start.run();
     }
 

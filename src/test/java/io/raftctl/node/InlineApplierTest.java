@@ -16,7 +16,7 @@ import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
@@ -31,11 +31,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class InlineApplierTest {
   /// Records all commands, and answers a read with all of them.
-  private static final class RecordingMachine implements StateMachine {
+  private static final class RecordingMachine implements StoreMachine {
     private final List<String> lines = new ArrayList<>();
 
     @Override
@@ -43,6 +44,29 @@ class InlineApplierTest {
       lines.add(index + " " + new String(command, UTF_8));
       return Reply.ok(lines.getLast());
     }
+
+    @Override
+    public boolean prepare(byte[] command) {
+      return true;
+    }
+
+    @Override
+    public @Nullable String reasonToRefuse(byte[] command) {
+      return null;
+    }
+
+    @Override
+    public boolean frees(byte[] command) {
+      return false;
+    }
+
+    @Override
+    public int quotaPermille() {
+      return 0;
+    }
+
+    @Override
+    public void beginRestored(long revision) {}
 
     @Override
     public void beginRevisions() {

@@ -14,6 +14,7 @@ import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.simulation.disk.SimulatedDisk;
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
@@ -54,7 +55,7 @@ final class LoneNode {
     this(store, memory, LogOptions.SEGMENT_BYTES_DEFAULT);
   }
 
-  /// @param store if it may block, the test also calls the steps of the [AsyncApplier]
+  /// @param store if it is external, the test also calls the steps of the [AsyncApplier]
   LoneNode(StateMachine store, MemoryGuard memory, int segmentBytes) {
     SplittableRandom random = new SplittableRandom(1);
     SimulatedDisk disk = new SimulatedDisk("disk", random);
@@ -75,7 +76,7 @@ final class LoneNode {
     NodeStorage.Recovered nothing = NodeStorage.Recovered.NOTHING;
     Runnable wake = () -> {};
     applier =
-        store.mayBlock()
+        store instanceof ExternalMachine
             ? new AsyncApplier(
                 machine, log, pending, nothing, wake, wake, next::add, new ReplyWatch(0, wake))
             : new InlineApplier(machine, pending, nothing);

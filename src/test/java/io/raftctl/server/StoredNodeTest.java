@@ -20,6 +20,7 @@ import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.AccessToken;
@@ -39,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,7 +126,32 @@ class StoredNodeTest {
   }
 
   /// A store that applies no command before it is released.
-  private record HeldStore(KeyValueStore store, AtomicBoolean released) implements StateMachine {
+  private record HeldStore(KeyValueStore store, AtomicBoolean released) implements StoreMachine {
+    @Override
+    public @Nullable String reasonToRefuse(byte[] command) {
+      return store.reasonToRefuse(command);
+    }
+
+    @Override
+    public boolean frees(byte[] command) {
+      return store.frees(command);
+    }
+
+    @Override
+    public int quotaPermille() {
+      return store.quotaPermille();
+    }
+
+    @Override
+    public void beginRevisions() {
+      store.beginRevisions();
+    }
+
+    @Override
+    public void beginRestored(long revision) {
+      store.beginRestored(revision);
+    }
+
     @Override
     public boolean prepare(byte[] command) {
       return released.get();

@@ -14,7 +14,6 @@ import io.raftctl.store.keyspace.LongDeletion;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -89,7 +88,7 @@ class KeyValueStoreTest {
   }
 
   private Result run(Request request) throws StoreException {
-    return ResultFormat.decode(store.apply(1, RequestFormat.encode(request)));
+    return Result.of(store.apply(1, RequestFormat.encode(request)));
   }
 
   @Test

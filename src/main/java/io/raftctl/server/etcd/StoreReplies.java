@@ -16,7 +16,6 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ final class StoreReplies {
   static <R extends Result> R result(@Nullable RequestId id, Class<R> type, Reply reply)
       throws StoreException {
     try {
-      Result result = ResultFormat.decode(reply);
+      Result result = Result.of(reply);
       if (type.isInstance(result)) {
         return type.cast(result);
       }

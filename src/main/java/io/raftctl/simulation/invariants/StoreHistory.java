@@ -13,7 +13,7 @@ import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
-import io.raftctl.store.keyspace.ResultFormat;
+import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +26,7 @@ import java.util.List;
 /// The log is the order of the writes, and each write has one revision. So reads and events are
 /// right if they agree with the model at their revision.
 public final class StoreHistory {
-  private static final Reply COMPACTED =
-      ResultFormat.encode(new StoreException(StoreException.Code.COMPACTED));
+  private static final Reply COMPACTED = new StoreException(StoreException.Code.COMPACTED).reply();
 
   private final Safety safety;
   private final StoreModel model = new StoreModel();
@@ -101,9 +100,9 @@ public final class StoreHistory {
 
   private Reply expected(byte[] command) {
     try {
-      return ResultFormat.encode(model.run(RequestFormat.decode(command)));
+      return model.run(RequestFormat.decode(command)).reply();
     } catch (StoreException refusal) {
-      return ResultFormat.encode(refusal);
+      return refusal.reply();
     } catch (IOException e) {
       throw new AssertionError("clients send requests in this format", e);
     }
@@ -111,7 +110,7 @@ public final class StoreHistory {
 
   private static String text(Reply reply) {
     try {
-      return ResultFormat.decode(reply).toString();
+      return Result.of(reply).toString();
     } catch (StoreException refusal) {
       return refusal.code().name();
     } catch (IllegalArgumentException e) {

@@ -1,8 +1,8 @@
 package io.raftctl.statemachine.exec;
 
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// applies the commands again. The pause before a start doubles, up to 10 seconds. After a run of
 /// at least 10 seconds that applied new entries, there is no pause.
 ///
-/// One thread calls the methods of [StateMachine], except those that any thread may call.
-public final class ExecMachine implements StateMachine {
+/// One thread calls the methods of [ExternalMachine], except those that any thread may call.
+public final class ExecMachine implements ExternalMachine {
   /// The time for which the start of a node waits for the program. One that cannot run usually ends
   /// within this time.
   private static final long BEGIN_NANOS_MAX = 5_000_000_000L;
@@ -125,17 +125,12 @@ public final class ExecMachine implements StateMachine {
   }
 
   @Override
-  public boolean mayBlock() {
-    return true;
-  }
-
-  @Override
   public Duration replyTimeout() {
     return settings.replyTimeout();
   }
 
   @Override
-  public void lose() {
+  public void discardState() {
     Program running = program;
     if (running != null) {
       running.giveUp();
@@ -174,7 +169,7 @@ public final class ExecMachine implements StateMachine {
   }
 
   @Override
-  public void ready() {
+  public void awaitReady() {
     started();
   }
 

@@ -2,6 +2,7 @@ package io.raftctl.statemachine.session;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.token.TokenChange;
+import org.jspecify.annotations.Nullable;
 
 /// The content of a command entry.
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -41,5 +42,14 @@ public sealed interface SessionCommand {
     public RequestId id() {
       return header.id();
     }
+  }
+
+  /// The command for the state machine; null if the entry concerns only sessions or tokens.
+  default byte @Nullable [] machineCommand() {
+    return switch (this) {
+      case Plain plain -> plain.command();
+      case Once once -> once.command();
+      case Cancel _, ChangeTokens _ -> null;
+    };
   }
 }

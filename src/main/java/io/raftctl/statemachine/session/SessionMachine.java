@@ -1,8 +1,10 @@
 package io.raftctl.statemachine.session;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.statemachine.token.TokenTable;
 import java.io.DataInputStream;
@@ -60,13 +62,10 @@ public final class SessionMachine {
     };
   }
 
-  /// See [StateMachine#prepare].
+  /// See [StoreMachine#prepare].
   public boolean prepare(SessionCommand command) {
-    return switch (command) {
-      case SessionCommand.Plain plain -> machine.prepare(plain.command());
-      case SessionCommand.Once once -> machine.prepare(once.command());
-      case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> true;
-    };
+    byte[] bytes = command.machineCommand();
+    return bytes == null || !(machine instanceof StoreMachine store) || store.prepare(bytes);
   }
 
   private RequestState runOnce(
@@ -88,9 +87,9 @@ public final class SessionMachine {
   }
 
   private RequestState.Applied run(LogPosition at, byte[] command) {
-    if (at.term() != term) {
+    if (at.term() != term && machine instanceof ExternalMachine external) {
       term = at.term();
-      machine.termBegins(term);
+      external.termBegins(term);
     }
     return new RequestState.Applied(
         at, replyRule.reply(at, () -> machine.apply(at.index(), command)));
@@ -149,21 +148,25 @@ public final class SessionMachine {
     tokens = TokenTable.EMPTY;
   }
 
-  /// See [StateMachine#savable].
+  /// See [ExternalMachine#savable].
   public boolean savable() {
-    return machine.savable();
+    return !(machine instanceof ExternalMachine external) || external.savable();
   }
 
-  /// See [StateMachine#beginRevisions].
+  /// See [StoreMachine#beginRevisions].
   public void beginRevisions() {
-    machine.beginRevisions();
+    if (machine instanceof StoreMachine store) {
+      store.beginRevisions();
+    }
   }
 
   /// Applies the entry with which a restored cluster begins.
   ///
-  /// @param revision as in [StateMachine#beginRestored]
+  /// @param revision as in [StoreMachine#beginRestored]
   public void beginRestored(LogPosition at, long revision, boolean dropsTokens) {
-    machine.beginRestored(revision);
+    if (machine instanceof StoreMachine store) {
+      store.beginRestored(revision);
+    }
     use(new TokenTable(at.index(), (dropsTokens ? TokenTable.EMPTY : tokens).byId()));
   }
 
@@ -175,14 +178,18 @@ public final class SessionMachine {
     }
   }
 
-  /// See [StateMachine#ready].
-  public void ready() {
-    machine.ready();
+  /// See [ExternalMachine#awaitReady].
+  public void awaitReady() {
+    if (machine instanceof ExternalMachine external) {
+      external.awaitReady();
+    }
   }
 
-  /// See [StateMachine#idle].
+  /// See [ExternalMachine#idle].
   public void idle() {
-    machine.idle();
+    if (machine instanceof ExternalMachine external) {
+      external.idle();
+    }
   }
 
   /// Answers a command that only reads.

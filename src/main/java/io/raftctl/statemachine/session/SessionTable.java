@@ -1,6 +1,7 @@
 package io.raftctl.statemachine.session;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.statemachine.Reply;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -90,8 +91,12 @@ public final class SessionTable {
   }
 
   /// Records the result of the command that was admitted at this position.
-  void ran(RequestId id, RequestState.Applied requestState) {
-    remember(id, requestState.at(), requestState);
+  ///
+  /// A typed result is kept in its stored form. The limits count that form, and the objects of a
+  /// result with many short keys take ten times as much memory.
+  void ran(RequestId id, RequestState.Applied applied) {
+    Reply stored = new Reply(applied.reply().ok(), applied.reply().text());
+    remember(id, applied.at(), new RequestState.Applied(applied.at(), stored));
   }
 
   /// Ensures that the request will not run any more, and returns its state.

@@ -1,17 +1,41 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a [Request].
-public sealed interface Result {
+public sealed interface Result extends Reply.Typed {
   /// The estimated memory of a key in a reply, without its text and its value.
   long KEY_BYTES = 100;
+
+  /// The result in the reply to a request. The reply to a repeated request comes from its session,
+  /// and is read from the stored form.
+  ///
+  /// @throws StoreException if the request was refused
+  /// @throws IllegalArgumentException if it is the reply to a text command. The message is its text
+  static Result of(Reply reply) throws StoreException {
+    return switch (reply.typed()) {
+      case Result result -> result;
+      case StoreException.Code refusal -> throw new StoreException(refusal);
+      case null, default -> ResultFormat.decode(reply);
+    };
+  }
+
+  default Reply reply() {
+    return Reply.typed(true, this);
+  }
+
+  @Override
+  default String stored() {
+    return ResultFormat.text(this);
+  }
 
   /// The revision for the header of the reply. As in etcd, an inner transaction has none: 0.
   long revision();
 
   /// The estimated memory of the keys in a reply with this result.
+  @Override
   default long bytes() {
     return switch (this) {
       case Range range -> bytes(range.pairs());

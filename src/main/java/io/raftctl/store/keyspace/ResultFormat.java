@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A result, or the reason of a refusal, as the text of a [Reply]: each character is one byte.
-/// [FieldFormat] has the common parts.
+/// A result, or the reason of a refusal, as sessions store it and as `/v1/submit` and the stream
+/// send it: a text in which each character is one byte. [FieldFormat] has the common parts.
 ///
 /// ```
 /// text       version (1 byte, 1)  result
@@ -44,18 +44,17 @@ public final class ResultFormat {
 
   private ResultFormat() {}
 
-  public static Reply encode(Result result) {
-    return Reply.ok(text(result, ResultFormat::write));
+  static String text(Result result) {
+    return text(result, ResultFormat::write);
   }
 
-  public static Reply encode(StoreException refusal) {
-    return Reply.no(
-        text(
-            refusal.code(),
-            (code, out) -> {
-              out.writeByte(REFUSAL);
-              FieldFormat.write(code, StoreException.Code.values(), out);
-            }));
+  static String text(StoreException.Code refusal) {
+    return text(
+        refusal,
+        (code, out) -> {
+          out.writeByte(REFUSAL);
+          FieldFormat.write(code, StoreException.Code.values(), out);
+        });
   }
 
   private static <T> String text(T content, FieldFormat.Writer<T> writer) {
@@ -109,7 +108,7 @@ public final class ResultFormat {
     out.writeLong(result.revision());
   }
 
-  /// Reads the reply to a request.
+  /// Reads the text of the reply to a request. Within a node, use [Result#of].
   ///
   /// @throws StoreException if the request was refused
   /// @throws IllegalArgumentException if the reply is not in this format. The message is the text
@@ -121,9 +120,13 @@ public final class ResultFormat {
       require(in.readByte() == VERSION);
       byte kind = in.readByte();
       if (kind == REFUSAL) {
-        throw new StoreException(FieldFormat.constant(in, StoreException.Code.values()));
+        StoreException.Code code = FieldFormat.constant(in, StoreException.Code.values());
+        require(in.read() < 0);
+        throw new StoreException(code);
       }
-      return result(kind, in);
+      Result result = result(kind, in);
+      require(in.read() < 0);
+      return result;
     } catch (IOException e) {
       throw new IllegalArgumentException(reply.text(), e);
     }

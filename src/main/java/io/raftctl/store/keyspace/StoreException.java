@@ -1,12 +1,14 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.Reply;
+
 /// A request was refused. It has changed nothing.
 public final class StoreException extends Exception {
   private static final long serialVersionUID = 1;
 
   /// The reason. Replies to clients and in snapshots contain the position in this list, so new
   /// codes come last.
-  public enum Code {
+  public enum Code implements Reply.Typed {
     /// The key is empty.
     EMPTY_KEY,
     /// A put with `ignoreValue` has a value.
@@ -28,7 +30,17 @@ public final class StoreException extends Exception {
     /// The time to live is above [Lease#TTL_SECONDS_MAX].
     LEASE_TTL_TOO_LARGE,
     /// A request in the log would return too much.
-    RESULT_TOO_LARGE
+    RESULT_TOO_LARGE;
+
+    @Override
+    public String stored() {
+      return ResultFormat.text(this);
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
   }
 
   private final Code code;
@@ -36,6 +48,10 @@ public final class StoreException extends Exception {
   public StoreException(Code code) {
     super(code.name(), null, false, false); // No stack trace: it answers a client.
     this.code = code;
+  }
+
+  public Reply reply() {
+    return Reply.typed(false, code);
   }
 
   public Code code() {

@@ -6,7 +6,6 @@ import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,15 +18,12 @@ class StoreReplyTest {
 
   @Test
   void resultsAreInWords() {
-    assertReadable(ResultFormat.encode(new Result.Put(7, null)), true, "OK");
-    assertReadable(ResultFormat.encode(new Result.DeleteRange(7, 3, List.of())), true, "3");
-    assertReadable(ResultFormat.encode(new Result.Txn(7, true, List.of())), true, "OK");
+    assertReadable(new Result.Put(7, null).reply(), true, "OK");
+    assertReadable(new Result.DeleteRange(7, 3, List.of()).reply(), true, "3");
+    assertReadable(new Result.Txn(7, true, List.of()).reply(), true, "OK");
+    assertReadable(new Result.Txn(7, false, List.of()).reply(), false, "a condition did not hold");
     assertReadable(
-        ResultFormat.encode(new Result.Txn(7, false, List.of())),
-        false,
-        "a condition did not hold");
-    assertReadable(
-        ResultFormat.encode(new StoreException(StoreException.Code.LEASE_NOT_FOUND)),
+        new StoreException(StoreException.Code.LEASE_NOT_FOUND).reply(),
         false,
         "refused: lease not found");
   }

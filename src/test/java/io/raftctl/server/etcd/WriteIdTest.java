@@ -18,7 +18,6 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.raft.EntryId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -76,7 +75,7 @@ class WriteIdTest {
       DeleteRangeRequest delete =
           DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
 
-      one.node.answer = done(ResultFormat.encode(new Result.Put(2, null)));
+      one.node.answer = done(new Result.Put(2, null).reply());
       assertNumberIsUsed(() -> keys.deleteRange(delete));
       assertNumberIsUsed(() -> leases.leaseGrant(LeaseGrantRequest.getDefaultInstance()));
       assertNumberIsUsed(() -> leases.leaseRevoke(LeaseRevokeRequest.getDefaultInstance()));

@@ -80,7 +80,6 @@ class ExecMachineTest {
     ExecMachine machine = lines("while IFS= read -r l; do echo \"[$l]\"; done");
     assertThat(machine.apply(1, bytes("  à b "))).isEqualTo(Reply.ok("[  à b ]"));
     assertThat(machine.apply(2, bytes(""))).isEqualTo(Reply.ok("[]"));
-    assertThat(machine.mayBlock()).isTrue();
     assertThat(machine.savable()).isFalse();
     assertThat(machine.readable()).isFalse();
     assertThat(machine.starting()).isFalse();
@@ -182,7 +181,7 @@ class ExecMachineTest {
     Path go = folder.resolve("go");
     ExecMachine machine =
         lines("echo started >&2; until [ -e " + go + " ]; do sleep 0.01; done; exec cat");
-    FutureTask<Boolean> start = new FutureTask<>(machine::ready, true);
+    FutureTask<Boolean> start = new FutureTask<>(machine::awaitReady, true);
     Thread.ofPlatform().daemon().start(start);
     Await.until("the program runs", () -> !log.isEmpty());
     assertThat(start.isDone()).isFalse();

@@ -115,7 +115,7 @@ class RequestFormatTest {
   @MethodSource("results")
   void resultHasTheseBytes(Result result, String hex) throws StoreException {
     Reply reply = Reply.ok(new String(bytes("01 " + hex), StandardCharsets.ISO_8859_1));
-    assertThat(ResultFormat.encode(result)).isEqualTo(reply);
+    assertThat(result.reply()).isEqualTo(reply);
     assertThat(ResultFormat.decode(reply)).isEqualTo(result);
   }
 
@@ -139,7 +139,7 @@ class RequestFormatTest {
     codes.forEach(
         (number, code) -> {
           Reply reply = Reply.no("\u0001\0" + (char) (int) number);
-          assertThat(ResultFormat.encode(new StoreException(code))).isEqualTo(reply);
+          assertThat(new StoreException(code).reply()).isEqualTo(reply);
           assertThatThrownBy(() -> ResultFormat.decode(reply)).hasMessage(code.name());
         });
   }

@@ -1,0 +1,36 @@
+package io.raftctl.statemachine;
+
+import org.jspecify.annotations.Nullable;
+
+/// A state machine with revisions, which runs on the thread of the node's loop and lives in its
+/// heap. It tells the node which commands would delay heartbeats, and which ones free memory.
+public interface StoreMachine extends StateMachine {
+
+  /// Does a part of the work of the next command, if the command takes so long that it would delay
+  /// heartbeats. The state does not change.
+  ///
+  /// @return whether [#apply] of this command takes a short time now; otherwise call this again
+  boolean prepare(byte[] command);
+
+  /// The reason why a command should not enter the log now, or null. For example, it may read so
+  /// many keys that it would delay the heartbeats of every node. Any thread may call this. It
+  /// changes nothing, and a command that is in the log runs anyway.
+  @Nullable String reasonToRefuse(byte[] command);
+
+  /// Whether a command does not increase the memory that this process needs. Only such commands are
+  /// accepted when memory is short.
+  boolean frees(byte[] command);
+
+  /// The part of its quota that the state takes, in thousandths; 0 without a quota. From 1000 on,
+  /// only commands for which [#frees] is true are accepted. Any thread may call it.
+  int quotaPermille();
+
+  /// From this place in the log on, all members of the cluster understand states with revisions and
+  /// the requests that need them. Called again later, it has no effect.
+  void beginRevisions();
+
+  /// Continues the state of a lost cluster, which may have gone on after it had this state.
+  ///
+  /// @param revision the revision to continue with; 0 to keep the current one
+  void beginRestored(long revision);
+}
