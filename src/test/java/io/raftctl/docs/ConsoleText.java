@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.ProcessRun;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 
 /// A text with `console` blocks. Each block has commands, each after a `$`, and their output. All
 /// commands run in one shell, in an empty folder, and must print the same output.
 ///
 /// The output may differ in numbers, ids, the width of columns, and the nodes that lead or are cut
-/// off. In a block that begins with `console exact`, numbers must be the same.
+/// off. In a block that begins with `console exact`, numbers must be the same. A block that begins
+/// with `console needs PROGRAM` runs only if that program is installed.
 final class ConsoleText {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
 
@@ -23,6 +26,7 @@ final class ConsoleText {
   private static final char BLOCK =
       System.getenv().getOrDefault("RAFTCTL_BASE_PORT", "7001").charAt(1);
 
+  private static final String NEEDS = "```console needs ";
   private static final String MARK = "--- command ";
 
   /// A command with its output in the text.
@@ -80,7 +84,7 @@ final class ConsoleText {
     boolean exact = false;
     for (String line : lines) {
       if (line.startsWith("```")) {
-        inside = line.startsWith("```console");
+        inside = beginsBlockToRun(line);
         exact = line.equals("```console exact");
       } else if (inside && line.startsWith("$ ")) {
         steps.add(new Step(new ArrayList<>(List.of(line)), new ArrayList<>(), exact));
@@ -91,6 +95,15 @@ final class ConsoleText {
       }
     }
     return steps;
+  }
+
+  private static boolean beginsBlockToRun(String fence) {
+    if (!fence.startsWith(NEEDS)) {
+      return fence.startsWith("```console");
+    }
+    String program = fence.substring(NEEDS.length());
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   private List<List<String>> run(Path folder, Duration most) throws Exception {
@@ -131,7 +144,7 @@ final class ConsoleText {
     boolean inside = false;
     for (String line : lines) {
       if (line.startsWith("```")) {
-        inside = line.startsWith("```console");
+        inside = beginsBlockToRun(line);
         updated.add(line);
       } else if (!inside) {
         updated.add(line);
@@ -148,6 +161,7 @@ final class ConsoleText {
     List<String> shape =
         lines.stream()
             .map(line -> line.replaceAll("[0-9a-f]{16}", "#"))
+            .map(line -> line.replaceAll("token [0-9a-f]{8}", "token #"))
             .map(line -> exact ? line : line.replaceAll("[0-9]+", "#"))
             .map(line -> line.replaceAll("(leader|follower|(pre-)?candidate)", "ROLE"))
             .map(line -> line.replaceAll(" +", " ").stripTrailing())

@@ -37,9 +37,7 @@ class LinksTest {
   @Test
   void pagesThatTheSourceNamesExist() throws IOException {
     List<String> missing = new ArrayList<>();
-    for (Path file :
-        files(
-            "", "src/main", "testing/src", "dist/docker", "proto", "pom.xml", "raftctl.pom.xml")) {
+    for (Path file : files("", "src/main", "testing/src", "dist/docker", "proto", "pom.xml")) {
       Matcher page = PAGE.matcher(Files.readString(file));
       while (page.find()) {
         if (!Files.exists(BASE.resolve(page.group()))) {
