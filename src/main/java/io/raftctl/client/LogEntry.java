@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///   `tokens`, or a kind of a newer version
 /// @param requestId the request that submitted it, or null
 /// @param command the client's bytes; empty for other kinds
-/// @param text the command as text; null if it is not UTF-8, and for other kinds
+/// @param text the command as text; null if it is no text, and for other kinds
+/// @param description other content in words; null if the node gives none
 /// @param applied whether the command, or the change of tokens, was applied; null if the node
 ///   cannot know, and for other kinds
 public record LogEntry(
@@ -23,13 +24,14 @@ public record LogEntry(
     @Nullable String requestId,
     byte[] command,
     @Nullable String text,
+    @Nullable String description,
     @Nullable Boolean applied) {
 
   /// The kind of an entry that holds a client's command.
   public static final String COMMAND = "command";
 
   /// Null if the JSON is not such an object.
-  static @Nullable LogEntry of(@Nullable JsonObject json) {
+  public static @Nullable LogEntry of(@Nullable JsonObject json) {
     Long index = json == null ? null : Json.number(json, "index");
     if (json == null || index == null) {
       return null;
@@ -45,6 +47,7 @@ public record LogEntry(
           json.getString("requestId"),
           command,
           text,
+          json.getString("description"),
           json.isBoolean("applied") ? json.getBoolean("applied") : null);
     } catch (IllegalArgumentException e) {
       return null;

@@ -7,14 +7,17 @@ import java.util.Arrays;
 /// keeps this copy, so that it does not hold a large command in memory.
 ///
 /// @param data never changed
+/// @param whole whether the entry has no more data
 @SuppressWarnings("ArrayRecordComponent") // Events are never compared.
-public record EntryStart(Entry.Kind kind, byte[] data) implements EntryContent {
+public record EntryStart(Entry.Kind kind, byte[] data, boolean whole) implements EntryContent {
   /// Room for the text and for the envelope around it.
-  private static final int BYTES_MAX = 128;
+  private static final int BYTES_MAX = 256;
 
   public static EntryStart of(Entry entry) {
     return new EntryStart(
-        entry.kind(), Arrays.copyOf(entry.data(), Math.min(entry.data().length, BYTES_MAX)));
+        entry.kind(),
+        Arrays.copyOf(entry.data(), Math.min(entry.data().length, BYTES_MAX)),
+        entry.data().length <= BYTES_MAX);
   }
 
   @Override

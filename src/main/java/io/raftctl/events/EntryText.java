@@ -1,9 +1,8 @@
 package io.raftctl.events;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.node.CommandEnvelope;
-import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.store.ReadableText;
+import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.RequestFormat;
 
 /// The content of an entry in a few words.
@@ -16,28 +15,23 @@ public record EntryText(boolean command, String text) implements EntryContent {
     return switch (entry.kind()) {
       case NO_OP -> new EntryText(false, "no-op");
       case CONFIGURATION -> new EntryText(false, "configuration");
-      case COMMAND ->
-          CommandEnvelope.changesTokens(entry.data())
-              ? new EntryText(false, "change of tokens")
-              : of(CommandEnvelope.decode(entry.data()));
+      case COMMAND -> ofCommand(entry);
     };
   }
 
-  private static EntryText of(SessionCommand command) {
-    return switch (command) {
-      case SessionCommand.Plain plain -> ofCommand(plain.command());
-      case SessionCommand.Once once -> ofCommand(once.command());
-      case SessionCommand.Cancel _ -> new EntryText(false, "cancellation");
-      case SessionCommand.ChangeTokens _ -> throw new AssertionError("its start is not decoded");
-    };
-  }
-
-  private static EntryText ofCommand(byte[] start) {
-    return new EntryText(
-        true,
-        RequestFormat.isRequest(start)
-            ? shortened(RequestFormat.describe(start))
-            : shortened(start));
+  private static EntryText ofCommand(EntryStart entry) {
+    if (CommandEnvelope.changesTokens(entry.data())) {
+      return new EntryText(false, "change of tokens");
+    }
+    byte[] start = CommandEnvelope.decode(entry.data()).machineCommand();
+    if (start == null) {
+      return new EntryText(false, "cancellation");
+    }
+    if (!RequestFormat.isRequest(start)) {
+      return new EntryText(true, shortened(Bytes.wrap(start)));
+    }
+    String text = entry.whole() ? ReadableText.command(start) : ReadableText.startOfCommand(start);
+    return new EntryText(true, shortened(text));
   }
 
   @Override
@@ -45,20 +39,12 @@ public record EntryText(boolean command, String text) implements EntryContent {
     return this;
   }
 
-  /// The first bytes as text. A character that the limit cuts in two is left out.
-  static String shortened(byte[] text) {
-    if (text.length <= BYTES_MAX) {
-      return new String(text, UTF_8);
-    }
-    int length = BYTES_MAX;
-    while (length > 0 && (text[length] & 0xc0) == 0x80) {
-      length--;
-    }
-    return new String(text, 0, length, UTF_8) + "…";
+  private static String shortened(Bytes text) {
+    return text.start(BYTES_MAX).text() + (text.length() > BYTES_MAX ? "…" : "");
   }
 
   /// The beginning of a long text.
   public static String shortened(String text) {
-    return shortened(text.getBytes(UTF_8));
+    return shortened(Bytes.of(text));
   }
 }

@@ -1,6 +1,8 @@
 package io.raftctl.store;
 
+import io.raftctl.store.keyspace.Bytes;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +60,25 @@ public final class CommandText {
     return quoted.append('"').toString();
   }
 
-  /// Reverses [#quote].
+  /// A key or a value as a word. If it is not UTF-8, it stands in quotes with escapes such as
+  /// `\xff`. No text is written like that, and no command takes it for text.
+  public static String quote(Bytes bytes) {
+    String text = bytes.exactText();
+    if (text != null) {
+      return quote(text);
+    }
+    StringBuilder word = new StringBuilder("\"");
+    for (byte each : bytes.shared()) {
+      if (each >= ' ' && each < 0x7f && each != '"' && each != '\\') {
+        word.append((char) each);
+      } else {
+        word.append("\\x").append(HexFormat.of().toHexDigits(each));
+      }
+    }
+    return word.append('"').toString();
+  }
+
+  /// Reverses [#quote(String)].
   ///
   /// @throws IllegalArgumentException if a quoted word contains an unknown escape
   public static String unquote(String written) {

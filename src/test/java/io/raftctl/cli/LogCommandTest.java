@@ -46,14 +46,14 @@ class LogCommandTest {
   void otherEntriesArePrintedOnRequest() throws IOException {
     Function<Request, Reply> script = _ -> new Reply.Json(200, THREE_ENTRIES);
 
-    assertThat(out(script, "log")).isEqualTo("2\t1\tr-1\tput k v\n3\t2\tr-2\t(1 bytes)\n");
+    assertThat(out(script, "log")).isEqualTo("2\t1\tr-1\tput k v\n3\t2\tr-2\t\"\\xff\"\n");
     assertThat(out(script, "log", "--all")).startsWith("1\t1\t-\t(no-op)\n2\t");
     assertThat(out(script, "log", "-o", "json").lines())
         .containsExactly(
             "{\"index\":2,\"term\":1,\"kind\":\"command\",\"requestId\":\"r-1\","
                 + "\"command\":\"put k v\"}",
             "{\"index\":3,\"term\":2,\"kind\":\"command\",\"requestId\":\"r-2\","
-                + "\"commandBase64\":\"/w==\"}");
+                + "\"commandBase64\":\"/w==\",\"description\":\"\\\"\\\\xff\\\"\"}");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import java.util.List;
@@ -38,9 +39,31 @@ class EntryTextTest {
     Request put =
         new Request.Put(Bytes.of("app/é"), Bytes.of("v".repeat(1000)), 0, false, false, false);
     assertThat(text(new SessionCommand.Plain(ID, RequestFormat.encode(put))))
-        .isEqualTo("put app/é");
+        .isEqualTo("put app/é " + "v".repeat(53) + "…");
     assertThat(text(new SessionCommand.Plain(ID, ("put k " + "v".repeat(1000)).getBytes(UTF_8))))
         .startsWith("put k vvv")
         .endsWith("…");
+  }
+
+  @Test
+  void requestsShowTheirValues() {
+    assertThat(text(Request.Put.of(Bytes.of("k"), Bytes.of("<b>")))).isEqualTo("put k <b>");
+    Request.Compare absent =
+        new Request.Compare(
+            KeyRange.key(Bytes.of("k")),
+            Request.Target.VERSION,
+            Request.Relation.EQUAL,
+            0,
+            Bytes.EMPTY);
+    Request.Put large = Request.Put.of(Bytes.of("k"), Bytes.of("v".repeat(1 << 20)));
+    assertThat(text(new Request.Txn(List.of(absent), List.of(large), List.of(large))))
+        .startsWith("txn if version(k) = 0 then put k vvv")
+        .endsWith("v…");
+    assertThat(text(new Request.DeleteRange(KeyRange.prefix(large.value()), false)))
+        .isEqualTo("del " + "v".repeat(60) + "…");
+  }
+
+  private static String text(Request request) {
+    return text(new SessionCommand.Once(RequestHeader.first(ID, 0), RequestFormat.encode(request)));
   }
 }

@@ -85,8 +85,7 @@ final class CommittedCommands {
   }
 
   private void show(LogEntry entry) {
-    boolean command = entry.kind().equals(LogEntry.COMMAND);
-    if (!command && !all) {
+    if (!all && !entry.kind().equals(LogEntry.COMMAND)) {
       return;
     }
     if (report.json()) {
@@ -99,6 +98,6 @@ final class CommittedCommands {
             Long.toString(entry.index()),
             Long.toString(entry.term()),
             LogLine.request(entry),
-            (command ? LogLine.command(entry) : "(" + entry.kind() + ")") + LogLine.mark(entry)));
+            LogLine.content(entry) + LogLine.mark(entry)));
   }
 }

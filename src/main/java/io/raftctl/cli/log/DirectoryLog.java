@@ -1,8 +1,7 @@
 package io.raftctl.cli.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.client.LogEntry;
+import io.raftctl.events.EntryJson;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.statemachine.session.SessionCommand;
@@ -12,12 +11,10 @@ import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.snapshot.SnapshotStore;
-import io.raftctl.store.keyspace.RequestFormat;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The log in a data directory, including its uncommitted entries.
@@ -97,33 +94,8 @@ record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
   private static LogRecord record(Inspection.Found found) {
     byte[] data = found.data();
     Entry entry = new Entry(found.id(), found.kind(), data == null ? new byte[0] : data);
-    return new LogRecord(shown(entry), found.where(), found.replaced(), data == null);
-  }
-
-  private static LogEntry shown(Entry entry) {
-    SessionCommand command = command(entry);
-    String kind =
-        switch (entry.kind()) {
-          case NO_OP -> "no-op";
-          case CONFIGURATION -> "configuration";
-          case COMMAND -> command == null ? LogEntry.COMMAND : command.kind();
-        };
-    byte[] bytes =
-        switch (command) {
-          case SessionCommand.Plain plain -> plain.command();
-          case SessionCommand.Once once -> once.command();
-          case null -> entry.kind() == Entry.Kind.COMMAND ? entry.data() : new byte[0];
-          case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> new byte[0];
-        };
-    boolean hasText = kind.equals(LogEntry.COMMAND) && command != null;
-    return new LogEntry(
-        entry.index(),
-        entry.term(),
-        kind,
-        command == null ? null : command.id().toString(),
-        bytes,
-        hasText && !RequestFormat.isRequest(bytes) ? text(bytes) : null,
-        null);
+    LogEntry shown = Objects.requireNonNull(LogEntry.of(EntryJson.of(entry, null)));
+    return new LogRecord(shown, found.where(), found.replaced(), data == null);
   }
 
   /// Null if the entry is not a command, or has an unknown version.
@@ -134,14 +106,6 @@ record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
     try {
       return CommandEnvelope.decode(entry.data());
     } catch (IllegalArgumentException e) {
-      return null;
-    }
-  }
-
-  private static @Nullable String text(byte[] bytes) {
-    try {
-      return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
       return null;
     }
   }

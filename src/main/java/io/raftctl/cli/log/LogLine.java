@@ -2,6 +2,7 @@ package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.client.LogEntry;
+import io.raftctl.store.ReadableText;
 import java.util.Base64;
 import java.util.regex.Pattern;
 
@@ -17,22 +18,33 @@ final class LogLine {
     return entry.requestId() == null ? "-" : entry.requestId();
   }
 
-  /// The command in one line; empty if the entry is not a command.
+  /// The command, or the description of another entry, in one line; empty if there is neither.
   static String command(LogEntry entry) {
-    if (!entry.kind().equals(LogEntry.COMMAND)) {
-      return "";
-    }
-    String text = entry.text() == null ? "(" + entry.command().length + " bytes)" : entry.text();
+    String text = entry.text() != null ? entry.text() : description(entry);
     return CONTROL
         .matcher(text.replace("\n", "\\n").replace("\r", "\\r"))
         .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
   }
 
-  /// The entry as `index@term`, the id of its request, and its command. An entry that is not a
-  /// command has its kind there.
+  private static String description(LogEntry entry) {
+    if (entry.description() != null) {
+      return entry.description();
+    }
+    // Nodes of release 0.2.0 send no description.
+    boolean hasBytes = entry.kind().equals(LogEntry.COMMAND) && entry.text() == null;
+    return hasBytes ? ReadableText.command(entry.command()) : "";
+  }
+
+  /// The same, after the kind of an entry that is not a command.
+  static String content(LogEntry entry) {
+    return entry.kind().equals(LogEntry.COMMAND)
+        ? command(entry)
+        : ("(" + entry.kind() + ") " + command(entry)).strip();
+  }
+
+  /// The entry as `index@term`, the id of its request, and its content.
   static String brief(LogEntry entry) {
-    String what = entry.kind().equals(LogEntry.COMMAND) ? command(entry) : "(" + entry.kind() + ")";
-    return entry.index() + "@" + entry.term() + "\t" + request(entry) + "\t" + what;
+    return entry.index() + "@" + entry.term() + "\t" + request(entry) + "\t" + content(entry);
   }
 
   /// The end of the line of an entry that was not run, such as a repeated command; empty for other
@@ -53,6 +65,10 @@ final class LogLine {
       json.put("command", entry.text());
     } else if (entry.kind().equals(LogEntry.COMMAND)) {
       json.put("commandBase64", Base64.getEncoder().encodeToString(entry.command()));
+    }
+    String description = description(entry);
+    if (!description.isEmpty()) {
+      json.put("description", description);
     }
     if (entry.applied() != null) {
       json.put("applied", entry.applied());

@@ -12,6 +12,8 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
+import io.raftctl.statemachine.Reply;
+import io.raftctl.store.ReadableText;
 import java.io.IOException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -65,8 +67,11 @@ public final class OutcomeCommand implements Subcommand {
 
   private static ExitCode print(RequestId id, RequestStatus status, Report report) {
     return switch (status) {
-      case RequestStatus.Applied(Done reply) -> {
-        Done first = StoreReply.readable(reply);
+      case RequestStatus.Applied(Done sent) -> {
+        // Nodes of release 0.2.0 send typed results in their stored form.
+        Reply reply = ReadableText.reply(new Reply(sent.ok(), sent.reply()));
+        Done first =
+            new Done(sent.requestId(), sent.index(), sent.term(), reply.ok(), reply.text());
         JsonObject json = new JsonObject();
         json.put("state", "applied");
         json.putAll(Submission.json(first));

@@ -40,6 +40,18 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(bytes, 0, prefix.bytes.length, prefix.bytes, 0, prefix.bytes.length);
   }
 
+  /// The first bytes, up to a limit. A character of UTF-8 that the limit cuts in two is left out.
+  public Bytes start(int lengthMax) {
+    if (bytes.length <= lengthMax) {
+      return this;
+    }
+    int length = lengthMax;
+    while (length > Math.max(0, lengthMax - 3) && (bytes[length] & 0xc0) == 0x80) {
+      length--;
+    }
+    return wrap(Arrays.copyOf(bytes, length));
+  }
+
   /// The same bytes with one more at the end. With a zero byte, this is the next possible key.
   public Bytes with(int last) {
     byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
@@ -79,6 +91,13 @@ public final class Bytes implements Comparable<Bytes> {
   /// The bytes as UTF-8. Each invalid sequence becomes U+FFFD.
   public String text() {
     return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /// The bytes as text; null if they are not UTF-8.
+  public @Nullable String exactText() {
+    String text = text();
+    // Invalid bytes become this character, so only texts that contain it need the check.
+    return text.indexOf('\uFFFD') < 0 || equals(of(text)) ? text : null;
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.raftctl.store.keyspace;
 
+import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,15 +30,33 @@ final class FieldFormat {
     T read(DataInputStream in) throws IOException;
   }
 
+  /// The first bytes of a longer input. Bytes and lists that are read from it may end early.
+  static final class Start extends DataInputStream {
+    Start(byte[] start) {
+      super(new ByteArrayInputStream(start));
+    }
+  }
+
+  /// Whether the input is a [Start] that ends within the next fields. If so, its rest is skipped.
+  ///
+  /// @param length the length of these fields
+  static boolean endsWithin(int length, DataInputStream in) throws IOException {
+    boolean ends = in instanceof Start && in.available() < length;
+    if (ends) {
+      in.skipNBytes(in.available());
+    }
+    return ends;
+  }
+
   static void write(Bytes bytes, DataOutputStream out) throws IOException {
     out.writeInt(bytes.length());
     bytes.writeTo(out);
   }
 
   static Bytes bytes(DataInputStream in) throws IOException {
-    int length = in.readInt();
+    int length = endsWithin(Integer.BYTES, in) ? 0 : in.readInt();
     byte[] content = in.readNBytes(Math.max(0, length));
-    require(content.length == length);
+    require(content.length == length || in instanceof Start);
     return Bytes.wrap(content);
   }
 
@@ -50,11 +70,17 @@ final class FieldFormat {
 
   /// Reads a list. Its count reserves no memory, because damaged bytes may contain a huge count.
   static <T> List<T> list(DataInputStream in, Reader<T> each) throws IOException {
-    int count = in.readInt();
-    require(count >= 0);
     List<T> list = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      list.add(each.read(in));
+    try {
+      int count = in.readInt();
+      require(count >= 0);
+      for (int i = 0; i < count; i++) {
+        list.add(each.read(in));
+      }
+    } catch (EOFException e) {
+      if (!(in instanceof Start)) {
+        throw e;
+      }
     }
     return list;
   }

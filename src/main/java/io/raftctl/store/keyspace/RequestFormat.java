@@ -1,7 +1,6 @@
 package io.raftctl.store.keyspace;
 
 import static io.raftctl.store.keyspace.FieldFormat.require;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,7 +8,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /// A request as a command of the log. [FieldFormat] has the common parts.
@@ -54,32 +52,13 @@ public final class RequestFormat {
     return command.length > 0 && command[0] == 0;
   }
 
-  /// A request in a few words, such as `put app/a`.
-  ///
-  /// @param start the beginning of the command
-  public static String describe(byte[] start) {
-    byte kind = start.length > 2 ? start[2] : 0;
-    return switch (kind) {
-      case RANGE -> "get " + firstBytes(start);
-      case PUT -> "put " + firstBytes(start);
-      case DELETE -> "del " + firstBytes(start);
-      case TXN -> "transaction";
-      case COMPACT -> "compaction";
-      case GRANT -> "new lease";
-      case REVOKE -> "end of a lease";
-      case TIMES -> "times of leases";
-      default -> "request";
-    };
-  }
-
-  /// The first field of a request: its key, or the beginning of its range.
-  private static String firstBytes(byte[] start) {
-    int begin = 3 + Integer.BYTES;
-    if (start.length < begin) {
-      return "";
+  /// The kind and the fields of a request, for messages about a fault.
+  public static String describe(byte[] command) {
+    try {
+      return decode(command).toString();
+    } catch (IOException e) {
+      return "an unreadable request";
     }
-    int length = ByteBuffer.wrap(start).getInt(3);
-    return new String(start, begin, Math.clamp(length, 0, start.length - begin), UTF_8);
   }
 
   public static byte[] encode(Request request) {
@@ -231,6 +210,14 @@ public final class RequestFormat {
     return request;
   }
 
+  /// Reads the first bytes of a longer request. Its last key or value may be incomplete, and all
+  /// later fields and operations are missing.
+  public static Request decodeStart(byte[] start) throws IOException {
+    DataInputStream in = new FieldFormat.Start(start);
+    require(in.readByte() == 0 && in.readByte() == VERSION);
+    return request(in, 0);
+  }
+
   private static Request request(DataInputStream in, int depth) throws IOException {
     byte kind = in.readByte();
     return switch (kind) {
@@ -238,11 +225,16 @@ public final class RequestFormat {
       case PUT -> {
         Bytes key = FieldFormat.bytes(in);
         Bytes value = FieldFormat.bytes(in);
+        if (FieldFormat.endsWithin(Long.BYTES + 1, in)) {
+          yield Request.Put.of(key, value);
+        }
         long lease = in.readLong();
         int flags = flags(in, 3);
         yield new Request.Put(key, value, lease, isSet(flags, 0), isSet(flags, 1), isSet(flags, 2));
       }
-      case DELETE -> new Request.DeleteRange(keys(in), isSet(flags(in, 1), 0));
+      case DELETE ->
+          new Request.DeleteRange(
+              keys(in), !FieldFormat.endsWithin(1, in) && isSet(flags(in, 1), 0));
       case TXN -> {
         require(depth < DEPTH_MAX);
         yield new Request.Txn(

@@ -42,6 +42,9 @@ public final class ResultFormat {
   private static final byte REVOKE = 7;
   private static final byte TIMES = 8;
 
+  /// The length of the longest result without a list, that of a grant.
+  private static final int HEAD_BYTES = 2 + 3 * Long.BYTES;
+
   private ResultFormat() {}
 
   static String text(Result result) {
@@ -114,22 +117,48 @@ public final class ResultFormat {
   /// @throws IllegalArgumentException if the reply is not in this format. The message is the text
   ///   of the reply, which says why the request was not understood
   public static Result decode(Reply reply) throws StoreException {
-    byte[] bytes = reply.text().getBytes(StandardCharsets.ISO_8859_1);
     try {
-      DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
-      require(in.readByte() == VERSION);
-      byte kind = in.readByte();
-      if (kind == REFUSAL) {
-        StoreException.Code code = FieldFormat.constant(in, StoreException.Code.values());
-        require(in.read() < 0);
-        throw new StoreException(code);
-      }
-      Result result = result(kind, in);
-      require(in.read() < 0);
-      return result;
+      DataInputStream in = input(reply.text());
+      return result(kind(in), in);
     } catch (IOException e) {
       throw new IllegalArgumentException(reply.text(), e);
     }
+  }
+
+  /// Reads only the first bytes of a reply, so the result lacks its keys and inner results.
+  ///
+  /// @return null if the reply is not in this format
+  /// @throws StoreException if the request was refused
+  public static @Nullable Result withoutKeys(Reply reply) throws StoreException {
+    String text = reply.isMadeLater() ? "" : reply.text();
+    DataInputStream in = input(text.substring(0, Math.min(text.length(), HEAD_BYTES)));
+    try {
+      byte kind = kind(in);
+      return switch (kind) {
+        case RANGE -> new Result.Range(in.readLong(), List.of(), 0, false);
+        case PUT -> new Result.Put(in.readLong(), null);
+        case DELETE -> new Result.DeleteRange(in.readLong(), in.readLong(), List.of());
+        case TXN -> new Result.Txn(in.readLong(), in.readBoolean(), List.of());
+        default -> result(kind, in);
+      };
+    } catch (IOException e) {
+      return null; // A program behind `--exec` may reply with any text.
+    }
+  }
+
+  private static DataInputStream input(String text) {
+    return new DataInputStream(
+        new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  /// Reads the version and the kind of a result.
+  private static byte kind(DataInputStream in) throws IOException, StoreException {
+    require(in.readByte() == VERSION);
+    byte kind = in.readByte();
+    if (kind == REFUSAL) {
+      throw new StoreException(FieldFormat.constant(in, StoreException.Code.values()));
+    }
+    return kind;
   }
 
   private static Result result(byte kind, DataInputStream in) throws IOException {
