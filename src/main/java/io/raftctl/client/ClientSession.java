@@ -1,5 +1,7 @@
 package io.raftctl.client;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -27,7 +29,7 @@ public final class ClientSession {
     this(random());
   }
 
-  ClientSession(long id) {
+  public ClientSession(long id) {
     this.id = id;
   }
 
@@ -46,6 +48,16 @@ public final class ClientSession {
   /// it again.
   public synchronized void settle(RequestId request) {
     unsettled.remove(request.sequence());
+  }
+
+  /// The outcome of a command that was given up with this problem. The command is settled unless
+  /// its outcome is unknown.
+  public Outcome giveUp(RequestId request, Problem problem) {
+    if (problem.code() == ErrorCode.INDETERMINATE) {
+      return new Outcome.Indeterminate(request, since(), problem.message());
+    }
+    settle(request);
+    return new Outcome.NotApplied(request, problem);
   }
 
   /// The lowest sequence that may still be sent or asked for.
