@@ -52,4 +52,4 @@ else
   dist/docker/make-base.sh
   [ -z "${DOCKER_TEST_BASE:-}" ] || docker save --output "$DOCKER_TEST_BASE" raftctl-base
 fi
-"${inside[@]}" mvn -B -o -Pdist verify -Dunit.skip -Dit=DockerEndToEndTest "$@"
+"${inside[@]}" mvn -B -o -Plong,dist verify -Dit.test=DockerEndToEndTest "$@"

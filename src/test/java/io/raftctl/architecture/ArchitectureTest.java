@@ -67,11 +67,6 @@ class ArchitectureTest {
             "node.UsesNetty"),
         rule("picocli stays in the commands", Rules::picocliStaysInTheCommands, "node.UsesPicocli"),
         rule("JLine stays in the REPL", Rules::jlineStaysInTheRepl, "client.UsesJline"),
-        rule("JUnit stays in its extension", Rules::junitStaysInItsExtension, "client.UsesJupiter"),
-        rule(
-            "the extension brings no library",
-            Rules::theExtensionBringsNoLibrary,
-            "junit.BringsALibrary"),
         rule(
             "the locale is set once",
             Rules::theLocaleIsSetOnce,

@@ -144,27 +144,6 @@ final class Rules {
     return onlyIn("org.jline..", ".repl..");
   }
 
-  ArchRule junitStaysInItsExtension() {
-    return onlyIn("org.junit..", ".junit..");
-  }
-
-  /// The extension shares a class path with the user's tests, so its libraries could conflict with
-  /// theirs.
-  ArchRule theExtensionBringsNoLibrary() {
-    return classes()
-        .that(resideInAPackage(root + ".junit.."))
-        .should()
-        .onlyDependOnClassesThat(
-            resideInAnyPackage(
-                root + ".junit..",
-                "java..",
-                "org.junit.jupiter.api..",
-                "org.junit.platform.commons.support..", // The API depends on it.
-                "org.opentest4j..", // The API throws its exceptions.
-                "org.jspecify.."))
-        .because("it runs in the tests of other projects");
-  }
-
   private ArchRule onlyIn(String library, String home) {
     return noClasses()
         .that(resideInAPackage(root + ".."))

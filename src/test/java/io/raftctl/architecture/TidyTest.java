@@ -26,7 +26,7 @@ class TidyTest {
   @BeforeAll
   static void readOurs() throws IOException {
     Map<String, String> texts = new TreeMap<>();
-    for (String folder : List.of("src/main/java", "src/test/java", "testing/src/main/java")) {
+    for (String folder : List.of("src/main/java", "src/test/java", "testing/src")) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
         for (Path file : files.filter(it -> it.toString().endsWith(".java")).sorted().toList()) {
           String path = ROOT.relativize(file).toString().replace('\\', '/');
@@ -45,13 +45,15 @@ class TidyTest {
         .contains("src/test/java/io/raftctl/architecture/TidyTest.java");
   }
 
+  /// The build chooses tests by their tags. Without its tag, a test would run before the jar
+  /// exists.
   @Test
-  void testsLeftOutOfQuickRunsExist() throws IOException {
-    assertThat(Files.readAllLines(ROOT.resolve("src/test/slow-tests")))
+  void endToEndTestsHaveTheirTag() {
+    assertThat(OURS)
+        .extracting(SourceFile::path)
+        .filteredOn(path -> path.startsWith("src/test/") && path.endsWith("EndToEndTest.java"))
         .isNotEmpty()
-        .allSatisfy(
-            test ->
-                assertThat(OURS).anyMatch(file -> file.path().endsWith(test.replace("**", ""))));
+        .allSatisfy(path -> assertThat(ROOT.resolve(path)).content().contains("\n@EndToEnd\n"));
   }
 
   @ParameterizedTest
@@ -138,7 +140,9 @@ class TidyTest {
     }
     List<String> complaints = new ArrayList<>();
     packages.forEach(
-        (folder, names) -> complaints.addAll(TidyRules.explainedPackage(folder, names)));
+        (folder, names) ->
+            complaints.addAll(
+                TidyRules.explainedPackage(folder.replaceFirst("^testing/", ""), names)));
     assertThat(complaints).isEmpty();
   }
 

@@ -10,6 +10,7 @@ import io.raftctl.proto.legacy.ClientRequestArgs;
 import io.raftctl.proto.legacy.RpcGrpc;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Builds the image, starts the cluster of three nodes with Compose, and uses it from the host.
 /// Without Docker, the test is skipped and says why.
+@LongRun
 @Timeout(600)
 @EndToEnd
 class DockerEndToEndTest {

@@ -35,7 +35,7 @@ class InstallEndToEndTest {
   /// @param page a file that only this version has
   private void writeTree(String version, String page) throws IOException {
     InstalledLauncher.program(
-        temp.resolve("clone/src/dist/make-tree"),
+        temp.resolve("clone/dist/make-tree"),
         """
         mkdir -p "$1/bin" "$1/lib/raftctl" "$1/$(dirname %2$s)" && cd "$1" && touch %2$s
         printf '#!/bin/sh\\necho raftctl %1$s\\n' >lib/raftctl/raftctl

@@ -87,7 +87,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     /// Release 0.1.0 did not add 64 to its exit codes.
     @Test
     void exitCodesOfAnOlderJarInACloneAreKept() throws Exception {
-      Files.createFile(launcher.getParent().resolveSibling("raftctl.pom.xml"));
+      Files.createFile(launcher.resolveSibling("first-run.sh"));
       Path jar = launcher.resolveSibling("raftctl.jar");
       Files.setLastModifiedTime(jar, FileTime.from(Instant.EPOCH));
       Path java = fakeJavaHome("exit 1");
@@ -327,11 +327,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
     @BeforeEach
     void writeFakeMaven() throws IOException {
       calls = temp.resolve("calls");
-      Files.writeString(launcher.getParent().resolveSibling("raftctl.pom.xml"), "<project/>");
-      Path script = Path.of("src/build/first-run.sh");
-      Path copy = launcher.getParent().resolveSibling(script);
-      Files.createDirectories(copy.getParent());
-      Files.copy(JAR.getParent().resolveSibling(script), copy);
+      Files.copy(JAR.resolveSibling("first-run.sh"), launcher.resolveSibling("first-run.sh"));
       mvn("echo call >>'" + calls + "'; sleep 0.5; cp '" + JAR + "' '" + launcher + ".jar'");
     }
 
@@ -416,7 +412,7 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @Test
     void missingSourceTreeIsReported() throws Exception {
-      Files.delete(launcher.getParent().resolveSibling("raftctl.pom.xml"));
+      Files.delete(launcher.resolveSibling("first-run.sh"));
       ProcessRun run = first().run();
       run.assertExit(6);
       assertThat(run.err()).hasLineCount(1).contains("no source tree");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Installs the packages of `mvn -Pdist package`, where there is no Java. Without packages the
 /// tests are skipped.
+@LongRun
 @Timeout(300)
 @EndToEnd
 class PackagesEndToEndTest {
@@ -194,7 +196,7 @@ class PackagesEndToEndTest {
 
   @Test
   void licencesCoverEachLibraryOfTheJar() throws Exception {
-    String licences = Files.readString(BASE.resolve("src/dist/third-party-licenses.txt"));
+    String licences = Files.readString(BASE.resolve("dist/third-party-licenses.txt"));
     try (JarFile jar = new JarFile(InstalledLauncher.JAR.toFile())) {
       assertThat(
               jar.stream()

@@ -1,5 +1,6 @@
 package io.raftctl.testing;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +127,8 @@ public final class Launcher {
         return files
             .filter(it -> it.getFileName().toString().startsWith(jar))
             .filter(it -> it.toString().endsWith("-" + kind + ".aot"))
+            // The launcher replaces a cache that is older than the jar.
+            .filter(it -> it.toFile().lastModified() >= new File(PATH + ".jar").lastModified())
             .findFirst();
       }
     }

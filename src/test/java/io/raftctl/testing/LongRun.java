@@ -4,11 +4,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.Tag;
 
-/// Marks a test that does not run in each build, because it takes long, or because other tests
-/// check most of the same.
+/// Marks a test that `mvn verify` leaves out, because it takes long, or because other tests check
+/// most of the same. CI and `mvn -Plong verify` run it.
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(LongRuns.class)
+@Tag("long")
 public @interface LongRun {}

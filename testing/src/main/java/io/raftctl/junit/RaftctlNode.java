@@ -80,19 +80,18 @@ public final class RaftctlNode {
     if (process.filter(Process::isAlive).isPresent()) {
       return false;
     }
-    List<String> command = new ArrayList<>(program.command());
+    List<String> command = new ArrayList<>();
     command.addAll(List.of("node", "--id", id, "--cluster", cluster, "--peers", peers));
     command.addAll(List.of("--listen", address(port), "--http", address(operatorPort)));
     command.addAll(List.of("--data-dir", folder.resolve("node-" + id).toString()));
     command.addAll(List.of("--ready-file", readyFile().toString()));
     command.addAll(List.of("--faults", "--exit-with-stdin"));
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        program
+            .process(command)
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-    // These variables are meant for other nodes, or for the Java of the tests.
-    builder.environment().keySet().removeIf(name -> name.matches("RAFTCTL_.*|_?J.*_OPTIONS"));
     try {
       Files.deleteIfExists(readyFile());
       process = Optional.of(builder.start());

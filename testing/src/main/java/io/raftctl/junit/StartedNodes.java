@@ -31,7 +31,7 @@ final class StartedNodes {
 
   /// Starts a cluster, and returns once it has a leader. A failed start leaves only the logs.
   static StartedNodes start(int size, Duration leaderTimeout) {
-    RaftctlCommand program = RaftctlCommand.find();
+    RaftctlCommand program = RaftctlCommand.find(System.getenv());
     for (int attempt = 1; ; attempt++) {
       List<Integer> ports = RandomPorts.choose(2 * size);
       TestFolder folder = TestFolder.create();

@@ -3,13 +3,13 @@ package io.raftctl.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import io.raftctl.testing.EndToEnd;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -21,7 +21,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.opentest4j.TestAbortedException;
 
 /// Runs test classes that use the extension, as another project has them.
-@EndToEnd
+@Tag("end-to-end")
 class ExtensionLifecycleEndToEndTest {
   private static final String SAMPLES = "raftctl.samples";
 
@@ -127,7 +127,7 @@ class ExtensionLifecycleEndToEndTest {
   void testsShareAClusterThatBeforeAllHasUsed() {
     run(PreparedOnce.class);
 
-    assertThat(SEEN).hasSize(3).containsOnly(SEEN.getFirst());
+    assertThat(SEEN).hasSize(3).containsOnly(SEEN.get(0));
   }
 
   /// An extension that runs before the cluster, and fails at the beginning of the first test.
@@ -164,8 +164,8 @@ class ExtensionLifecycleEndToEndTest {
     run(AfterAFailure.class);
 
     assertThat(SEEN).hasSize(2);
-    assertThat(SEEN.getFirst()).isSameAs(SEEN.getLast());
-    TestFolder.delete(SEEN.getFirst().log().getParent(), ""); // Kept because of the failure.
+    assertThat(SEEN.get(0)).isSameAs(SEEN.get(1));
+    TestFolder.delete(SEEN.get(0).log().getParent(), ""); // Kept because of the failure.
   }
 
   @Test
@@ -173,8 +173,8 @@ class ExtensionLifecycleEndToEndTest {
     run(OneForAll.class);
 
     assertThat(SEEN).hasSize(2);
-    assertThat(SEEN.getFirst()).isSameAs(SEEN.getLast());
-    assertThat(SEEN.getFirst().log().getParent()).doesNotExist();
+    assertThat(SEEN.get(0)).isSameAs(SEEN.get(1));
+    assertThat(SEEN.get(0).log().getParent()).doesNotExist();
   }
 
   @Test
@@ -184,7 +184,7 @@ class ExtensionLifecycleEndToEndTest {
     assertThat(SEEN).doesNotHaveDuplicates().hasSize(3);
     List<RaftctlNode> kept = SEEN.stream().filter(node -> node.log().toFile().exists()).toList();
     assertThat(kept).hasSize(1);
-    assertThat(kept.getFirst().log().getParent()).isDirectoryNotContaining("glob:**node-1");
-    TestFolder.delete(kept.getFirst().log().getParent(), "");
+    assertThat(kept.get(0).log().getParent()).isDirectoryNotContaining("glob:**node-1");
+    TestFolder.delete(kept.get(0).log().getParent(), "");
   }
 }

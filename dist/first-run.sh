@@ -1,5 +1,5 @@
 # Builds the jar at the first run in a clone. dist/raftctl reads this file, and provides `die` and the
-# variables root, here, jar and java_home.
+# variables here, jar and java_home.
 #
 # If several first runs start at once, one builds and the others wait. The lock contains the process id
 # of its owner. If the owner is dead, the run that can create a mark for that id takes over the lock.
@@ -33,7 +33,7 @@ build_once() {
   if [ ! -f "$jar" ]; then
     echo 'raftctl: building raftctl, once …' >&2
     # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
-    if ! JAVA25_HOME=$java_home mvn -B -q -f "$root/raftctl.pom.xml" -Dquick -Dmaven.test.skip=true package \
+    if ! JAVA25_HOME=$java_home mvn -B -q -f "${here%/*}/pom.xml" -Dquick -Dmaven.test.skip=true package \
       >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
       cat -- "$log" >&2
       rm -rf -- "$lock"

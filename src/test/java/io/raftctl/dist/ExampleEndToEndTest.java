@@ -1,4 +1,4 @@
-package io.raftctl.junit;
+package io.raftctl.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,11 +42,8 @@ class ExampleEndToEndTest {
 
   @Test
   void testsOfTheExamplePass() throws Exception {
-    String classes = String.valueOf(RaftctlCluster.class.getResource("RaftctlCluster.class"));
-    String profile = classes.contains("/quick/") ? "-Dquick" : "-Dfull";
     // All that `mvn install` does, except for building the jar that other tests use.
-    maven(BASE, profile, "-f", "raftctl.pom.xml", "install:install-file@program");
-    maven(BASE, profile, "-pl", ".,testing", "-Dformat.phase=none", "install");
+    maven(BASE, "install:install-file@program", "antrun:run@extension");
     Path example = Files.createDirectory(folder.resolve("example"));
     for (String file : List.of("pom.xml", "src/test/java/example/ClientTest.java")) {
       Files.createDirectories(example.resolve(file).getParent());

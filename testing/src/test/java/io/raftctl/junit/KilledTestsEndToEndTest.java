@@ -1,22 +1,18 @@
 package io.raftctl.junit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.raftctl.testing.Await;
-import io.raftctl.testing.EndToEnd;
-import io.raftctl.testing.Launcher;
-import io.raftctl.testing.ProcessRun.Order;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +21,7 @@ import org.opentest4j.TestAbortedException;
 
 /// Uses the extension in a process that is killed. It runs on a Java from 17 to 24 if this machine
 /// has one.
-@EndToEnd
+@Tag("end-to-end")
 class KilledTestsEndToEndTest {
   private static final String PROGRAM =
       """
@@ -69,58 +65,45 @@ class KilledTestsEndToEndTest {
     return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
   }
 
-  /// Compiles the extension and the program into the folder.
-  private void compile(String libraries) throws Exception {
-    Path program = Files.writeString(folder.resolve("Program.java"), PROGRAM);
-    List<String> words =
-        new ArrayList<>(
-            List.of("--release", "17", "-proc:none", "-cp", libraries, "-d", folder.toString()));
-    words.add(program.toString());
-    Path sources =
-        Path.of(System.getProperty("raftctl.basedir"), "testing/src/main/java/io/raftctl/junit");
-    try (Stream<Path> files = Files.list(sources)) {
-      files.map(Path::toString).filter(it -> !it.endsWith("package-info.java")).forEach(words::add);
-    }
-    ByteArrayOutputStream messages = new ByteArrayOutputStream();
-    int code =
-        ToolProvider.getSystemJavaCompiler()
-            .run(null, null, messages, words.toArray(String[]::new));
-    assertThat(code).as(messages.toString(UTF_8)).isZero();
+  private static ConditionFactory awaitThat(String what) {
+    return await(what).atMost(1, TimeUnit.MINUTES);
   }
 
   @Test
   void nodesEndWithTheTestsAndTheirDataIsDeletedLater() throws Exception {
-    compile(
+    Path program = Files.writeString(folder.resolve("Program.java"), PROGRAM);
+    String classes =
         String.join(
             File.pathSeparator,
+            place(RaftctlCluster.class),
             place(Extension.class),
             place(AnnotationSupport.class),
-            place(TestAbortedException.class)));
-    String classes = String.join(File.pathSeparator, folder.toString(), place(Extension.class));
+            place(TestAbortedException.class));
     Path out = folder.resolve("out");
-    Process tests =
-        Order.of(folder, java().toString(), "-cp", classes, "Program")
-            .with(Launcher.environment())
-            .with("RAFTCTL_JAR", System.getProperty("raftctl.jar"))
-            .start(out, folder.resolve("err"));
-    Await.until(
-        "there is a cluster",
-        () -> {
-          assertThat(tests.isAlive()).as(Files.readString(folder.resolve("err"))).isTrue();
-          return Files.readString(out).endsWith("\n");
-        });
+    ProcessBuilder builder =
+        new ProcessBuilder(java().toString(), "-cp", classes, program.toString())
+            .redirectOutput(out.toFile())
+            .redirectError(folder.resolve("err").toFile());
+    builder.environment().put("RAFTCTL_JAR", System.getProperty("raftctl.jar"));
+    Process tests = builder.start();
+    awaitThat("there is a cluster")
+        .until(
+            () -> {
+              assertThat(tests.isAlive()).as(Files.readString(folder.resolve("err"))).isTrue();
+              return Files.readString(out).endsWith("\n");
+            });
     List<String> words = List.of(Files.readString(out).strip().split(" "));
-    int port = Integer.parseInt(words.getFirst());
+    int port = Integer.parseInt(words.get(0));
     assertThat(RandomPorts.isFree(port)).isFalse();
 
     tests.destroyForcibly().waitFor();
 
-    Await.until("the node has ended", () -> RandomPorts.isFree(port));
-    Await.until(
-        "the next cluster deletes the data",
-        () -> {
-          TestFolder.create().delete();
-          return !Files.exists(Path.of(words.getLast()));
-        });
+    awaitThat("the node has ended").until(() -> RandomPorts.isFree(port));
+    awaitThat("the next cluster deletes the data")
+        .until(
+            () -> {
+              TestFolder.create().delete();
+              return !Files.exists(Path.of(words.get(1)));
+            });
   }
 }

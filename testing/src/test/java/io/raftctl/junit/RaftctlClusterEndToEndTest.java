@@ -3,24 +3,23 @@ package io.raftctl.junit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
-import io.raftctl.cli.Shell;
-import io.raftctl.testing.Await;
-import io.raftctl.testing.EndToEnd;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Uses and breaks one cluster. Each test leaves it whole.
-@EndToEnd
+@Tag("end-to-end")
 class RaftctlClusterEndToEndTest {
   @RegisterExtension static final RaftctlCluster cluster = RaftctlCluster.of(3);
 
@@ -33,8 +32,13 @@ class RaftctlClusterEndToEndTest {
 
   private static String run(List<URI> endpoints, String... command) {
     String addresses = endpoints.stream().map(URI::getAuthority).collect(Collectors.joining(","));
-    Shell.Run run = new Shell(Map.of("RAFTCTL_ENDPOINTS", addresses)).run(command);
-    return run.out() + run.err();
+    ProcessBuilder builder = RaftctlCommand.find(System.getenv()).process(List.of(command));
+    builder.redirectErrorStream(true).environment().put("RAFTCTL_ENDPOINTS", addresses);
+    try (InputStream output = builder.start().getInputStream()) {
+      return new String(output.readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -58,9 +62,11 @@ class RaftctlClusterEndToEndTest {
     assertThat(second).isNotEqualTo(first);
     assertThat(run(List.of(second.endpoint()), "put", "b", "1")).isEqualTo("OK\n");
     cluster.heal();
-    Await.until(
-        "the old leader follows",
-        () -> run(List.of(first.endpoint()), "get", "b", "--consistency", "stale").equals("1\n"));
+    await("the old leader follows")
+        .atMost(1, TimeUnit.MINUTES)
+        .until(
+            () ->
+                run(List.of(first.endpoint()), "get", "b", "--consistency", "stale").equals("1\n"));
   }
 
   @Test
@@ -88,8 +94,8 @@ class RaftctlClusterEndToEndTest {
 
   @Test
   void partitionAppliesToNodesThatReturn() {
-    RaftctlNode killed = cluster.nodes().getFirst();
-    RaftctlNode paused = cluster.nodes().getLast();
+    RaftctlNode killed = cluster.nodes().get(0);
+    RaftctlNode paused = cluster.nodes().get(2);
     cluster.kill(killed);
     cluster.pause(paused);
     cluster.partition(List.of(killed), List.of(paused));
@@ -105,7 +111,7 @@ class RaftctlClusterEndToEndTest {
 
   @Test
   void startEndsAPause() {
-    RaftctlNode node = cluster.nodes().getFirst();
+    RaftctlNode node = cluster.nodes().get(0);
     cluster.pause(node);
     cluster.start(node);
     assertThat(run(List.of(node.endpoint()), "put", "f", "1")).isEqualTo("OK\n");
