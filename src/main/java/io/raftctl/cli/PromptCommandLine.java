@@ -5,9 +5,8 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Wording;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.repl.CommandLine;
+import io.raftctl.script.CommandLine;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.store.CommandText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,16 +101,6 @@ final class PromptCommandLine implements CommandLine {
     } finally {
       console.out().flush();
     }
-  }
-
-  @Override
-  public String quoted(String word) {
-    return CommandText.quote(word);
-  }
-
-  @Override
-  public String unquoted(String quoted) {
-    return CommandText.unquote(quoted);
   }
 
   @Override

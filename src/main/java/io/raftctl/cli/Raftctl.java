@@ -11,8 +11,8 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.process.RawText;
-import io.raftctl.repl.LineRunner;
-import io.raftctl.repl.Nearest;
+import io.raftctl.script.Nearest;
+import io.raftctl.script.ProcessCluster;
 import io.raftctl.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class Raftctl {
   }
 
   private static String commandHint(String unknown) {
-    if (LineRunner.isClusterVerb(unknown)) {
+    if (ProcessCluster.hasVerb(unknown)) {
       return "it works at the prompt of a local cluster, which 'raftctl local-cluster attach'"
           + " opens";
     }

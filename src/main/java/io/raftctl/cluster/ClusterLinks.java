@@ -8,102 +8,170 @@ import io.raftctl.cluster.observed.Parallel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/// Cuts and heals links between the nodes of a local cluster.
+/// Cuts and heals links between the nodes of a local or a remote cluster. Any thread may call.
 ///
-/// Each direction of a link is cut at its sender. A paused node cuts and heals its links when it is
-/// resumed. A node that is down is skipped, because a start heals the links that were cut there.
+/// Each direction of a link is cut at its sender. A paused local node cuts and heals its links when
+/// it is resumed. One that is down is skipped, because a start heals the links that were cut there.
 public final class ClusterLinks {
-  private static final NodeProbe PROBE = new NodeProbe(Duration.ofSeconds(2));
   private static final String REPEAT = "repeat the command, or heal all links";
 
-  private final LocalCluster cluster;
+  /// @param process null for a remote node, which counts as running
+  private record Node(String id, String address, @Nullable NodeProcess process) {
+    NodeProcess.State state() {
+      return process == null ? NodeProcess.State.RUNNING : process.state();
+    }
+  }
+
+  private record Direction(Node from, String to) {
+    @Override
+    public String toString() {
+      return from.id + ">" + to;
+    }
+  }
+
+  private final Supplier<List<Node>> nodes;
+  private final NodeProbe probe;
+
+  /// The links that this object may have cut, because a request without an answer may have had an
+  /// effect. Null for a local cluster, where [#heal] heals all links.
+  private final @Nullable Set<Direction> ownCuts;
+
+  /// The last known count of each node. A restarted node counts from 0 again.
+  private final Map<String, Long> dropped = new ConcurrentHashMap<>();
 
   ClusterLinks(LocalCluster cluster) {
-    this.cluster = cluster;
+    nodes = () -> cluster.nodes().stream().map(it -> new Node(it.id(), it.address(), it)).toList();
+    probe = new NodeProbe(Duration.ofSeconds(2));
+    ownCuts = null;
+  }
+
+  /// The links of a remote cluster. Others may cut links there too, and [#heal] leaves those cut.
+  ///
+  /// @param addresses the client addresses of the nodes, by id
+  public ClusterLinks(SortedMap<String, String> addresses) {
+    List<Node> remote = new ArrayList<>();
+    addresses.forEach((id, address) -> remote.add(new Node(id, address, null)));
+    nodes = () -> remote;
+    probe = NodeProbe.FAR;
+    ownCuts = new CopyOnWriteArraySet<>();
+  }
+
+  private Node node(String id) {
+    return nodes.get().stream().filter(node -> node.id.equals(id)).findFirst().orElseThrow();
   }
 
   /// Cuts all links between nodes of different groups, and heals all others. A link that is cut
   /// before and afterwards stays cut meanwhile.
   ///
   /// @param groups all nodes, each in one group
-  public void partition(List<? extends List<String>> groups) throws ClusterException {
+  public void partition(List<List<String>> groups) throws ClusterException {
     Changes changes = new Changes();
     for (List<String> group : groups) {
       changes.cut(group, outside(group, groups));
     }
     for (List<String> group : groups) {
       for (String sender : group) {
-        NodeProcess node = cluster.node(sender).orElseThrow();
+        Node node = node(sender);
         changes.make(node, () -> healAmong(group, node, outside(group, groups)));
       }
     }
   }
 
-  private static List<String> outside(List<String> group, List<? extends List<String>> groups) {
-    List<String> others = new ArrayList<>();
-    groups.stream().filter(other -> !other.equals(group)).forEach(others::addAll);
-    return others;
+  private static List<String> outside(List<String> group, List<List<String>> groups) {
+    return groups.stream().filter(other -> !other.equals(group)).flatMap(List::stream).toList();
   }
 
   /// Heals the links from a node to the others of its group.
   ///
   /// @param others the nodes to which the links stay cut
-  private static void healAmong(List<String> group, NodeProcess node, List<String> others)
+  private void healAmong(List<String> group, Node node, List<String> others)
       throws ClusterException {
     boolean blocked = false;
     for (String receiver : group) {
-      if (!receiver.equals(node.id())) {
-        blocked |= PROBE.unblock(node.address(), node.id(), receiver).blocked();
+      if (!receiver.equals(node.id)) {
+        blocked |= probe.unblock(node.address, node.id, receiver).blocked();
       }
     }
     if (blocked) {
-      PROBE.unblock(node.address()); // This also heals the links that are to stay cut.
+      probe.unblock(node.address); // This also heals the links that are to stay cut.
       for (String receiver : others) {
-        PROBE.block(node.address(), node.id(), receiver);
+        probe.block(node.address, node.id, receiver);
       }
     }
   }
 
-  /// Cuts the links from each sender to each receiver, in this direction only.
-  public void cut(List<String> from, List<String> to) throws ClusterException {
-    new Changes().cut(from, to);
-  }
-
-  /// Cuts the link between two nodes.
-  public void cutBothWays(String one, String other) throws ClusterException {
+  /// Cuts the links from each sender to each receiver.
+  public void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException {
     Changes changes = new Changes();
-    changes.cut(List.of(one), List.of(other));
-    changes.cut(List.of(other), List.of(one));
+    changes.cut(from, to);
+    if (bothWays) {
+      changes.cut(to, from);
+    }
   }
 
-  /// Heals all links.
+  /// Heals all links of a local cluster, or those of a remote one that this object has cut.
   public void heal() throws ClusterException {
+    if (ownCuts != null) {
+      heal(ownCuts);
+      return;
+    }
     Changes changes = new Changes();
-    for (NodeProcess node : cluster.nodes()) {
-      changes.make(node, () -> PROBE.unblock(node.address()));
+    for (Node node : nodes.get()) {
+      changes.make(node, () -> probe.unblock(node.address));
+    }
+  }
+
+  /// Removes each healed link from the set. A node that does not answer keeps no other link cut.
+  private void heal(Set<Direction> cuts) throws ClusterException {
+    String failure = null;
+    for (Direction cut : cuts) {
+      try {
+        probe.unblock(cut.from.address, cut.from.id, cut.to);
+        cuts.remove(cut);
+      } catch (ClusterException e) {
+        failure = "node " + cut.from.id + ": " + e.getMessage();
+      }
+    }
+    if (failure != null) {
+      throw ClusterException.unavailable(
+          "these links may still be blocked: " + cuts + ": " + failure,
+          "run 'raftctl unblock --all' when the nodes answer again, or restart them");
     }
   }
 
   /// Cuts and heals the links of paused nodes that another session has resumed.
   void catchUp() {
-    for (NodeProcess node : cluster.nodes()) {
+    for (Node node : nodes.get()) {
       try {
-        node.sendDelayed();
+        if (node.process != null) {
+          node.process.sendDelayed();
+        }
       } catch (ClusterException e) {
         // If the node does not answer, the next change of its links reports that.
       }
     }
   }
 
-  /// The number of messages that the running nodes have dropped because of a cut link.
+  /// The number of messages that the nodes have dropped because of a cut link.
   public long dropped() {
     List<Callable<Long>> questions = new ArrayList<>();
-    for (NodeProcess node : cluster.nodes()) {
-      if (node.state() == NodeProcess.State.RUNNING) {
-        questions.add(() -> PROBE.droppedByFault(node.address()).orElse(0));
-      }
+    for (Node node : nodes.get()) {
+      questions.add(
+          () -> {
+            if (node.state() == NodeProcess.State.RUNNING) {
+              probe.droppedByFault(node.address).ifPresent(count -> dropped.put(node.id, count));
+            }
+            return dropped.getOrDefault(node.id, 0L);
+          });
     }
     return Parallel.run(questions).stream().mapToLong(Long::longValue).sum();
   }
@@ -115,16 +183,23 @@ public final class ClusterLinks {
 
     void cut(List<String> from, List<String> to) throws ClusterException {
       for (String sender : from) {
-        NodeProcess node = cluster.node(sender).orElseThrow();
+        Node node = node(sender);
         for (String receiver : to) {
-          make(node, () -> PROBE.block(node.address(), sender, receiver));
+          if (ownCuts != null) {
+            ownCuts.add(new Direction(node, receiver));
+          }
+          make(node, () -> probe.block(node.address, sender, receiver));
         }
       }
     }
 
-    void make(NodeProcess node, NodeProcess.Request request) throws ClusterException {
+    void make(Node node, NodeProcess.Request request) throws ClusterException {
       try {
-        node.request(() -> send(node, request));
+        if (node.process == null) {
+          send(node, request);
+        } else {
+          node.process.request(() -> send(node, request));
+        }
       } catch (ClusterException e) {
         throw begun
             ? ClusterException.indeterminate(
@@ -135,17 +210,17 @@ public final class ClusterLinks {
     }
   }
 
-  private static void send(NodeProcess node, NodeProcess.Request request) throws ClusterException {
+  private static void send(Node node, NodeProcess.Request request) throws ClusterException {
     try {
       request.send();
     } catch (ClusterException e) {
       throw e.problem().code() == ErrorCode.INDETERMINATE
           ? ClusterException.indeterminate(
-              "the links of node " + node.id() + " may have changed: " + e.getMessage(), REPEAT)
+              "the links of node " + node.id + " may have changed: " + e.getMessage(), REPEAT)
           : new ClusterException(
               new Problem(
                   e.problem().code(),
-                  "cannot change the links of node " + node.id() + ": " + e.getMessage(),
+                  "cannot change the links of node " + node.id + ": " + e.getMessage(),
                   e.problem().hint()));
     }
   }

@@ -1,7 +1,8 @@
 package io.raftctl.repl;
 
-import io.raftctl.cluster.LocalCluster;
-import io.raftctl.cluster.NodeProcess;
+import io.raftctl.script.Cluster;
+import io.raftctl.script.ClusterVerbs;
+import io.raftctl.script.Interpreter;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,13 +33,13 @@ final class Completion implements Completer {
           "clock");
   private static final List<String> NODE_OPTIONS = List.of("--node", "--from", "--to");
 
-  private final LineRunner runner;
-  private final LocalCluster cluster;
+  private final Interpreter interpreter;
+  private final Cluster cluster;
   private final Monitor monitor;
 
-  Completion(LineRunner runner, LocalCluster cluster, Monitor monitor) {
-    this.runner = runner;
-    this.cluster = cluster;
+  Completion(Interpreter interpreter, Monitor monitor) {
+    this.interpreter = interpreter;
+    this.cluster = interpreter.cluster();
     this.monitor = monitor;
   }
 
@@ -68,7 +69,7 @@ final class Completion implements Completer {
   /// @param before the complete words before the cursor
   private Stream<String> words(List<String> before, String begun) {
     if (before.isEmpty()) {
-      return runner.verbs().stream();
+      return interpreter.names().stream();
     }
     String verb = before.getFirst();
     boolean ofTransfer = before.size() == 2 && verb.equals("leader");
@@ -76,12 +77,13 @@ final class Completion implements Completer {
     if (ofTransfer
         || ofMember
         || before.equals(List.of("wait", "leads"))
+        || before.equals(List.of("wait", "log"))
         || VERBS_ON_NODES.contains(verb)
         || NODE_OPTIONS.contains(before.getLast())) {
       return nodes();
     }
     if (verb.equals("help")) {
-      return runner.verbs().stream();
+      return interpreter.names().stream();
     }
     if (verb.equals("submit")) {
       return before.size() == 1
@@ -91,12 +93,12 @@ final class Completion implements Completer {
     if (verb.equals("wait")) {
       return before.size() == 1 ? ClusterVerbs.CONDITIONS.stream() : Stream.empty();
     }
-    List<String> choices = before.size() == 1 ? runner.choices(verb) : List.of();
+    List<String> choices = before.size() == 1 ? cluster.choices(verb) : List.of();
     return choices.isEmpty() ? keys(before, begun) : choices.stream();
   }
 
   private Stream<String> nodes() {
-    return Stream.concat(cluster.nodes().stream().map(NodeProcess::id), Selector.WORDS.stream());
+    return Stream.concat(cluster.ids().stream(), Cluster.WORDS.stream());
   }
 
   private Stream<String> keys(List<String> before, String begun) {
@@ -104,6 +106,6 @@ final class Completion implements Completer {
       return Stream.empty();
     }
     return monitor.latest().leader().stream()
-        .flatMap(leader -> runner.keys(leader.id(), begun).stream());
+        .flatMap(leader -> cluster.keys(leader.id(), begun).stream());
   }
 }

@@ -1,10 +1,8 @@
 package io.raftctl.repl;
 
 import io.raftctl.api.Observation;
-import io.raftctl.cluster.LocalCluster;
-import io.raftctl.cluster.NodeProcess;
+import io.raftctl.script.Cluster;
 import java.util.List;
-import java.util.OptionalInt;
 
 /// Observes the cluster a few times a second, on a thread of its own, and reports changes.
 final class Monitor implements AutoCloseable {
@@ -20,21 +18,21 @@ final class Monitor implements AutoCloseable {
   private static final long CALM_MILLIS = 500;
   private static final long LEADERLESS_MILLIS = 150;
 
-  private final LocalCluster cluster;
+  private final Cluster cluster;
   private final Listener listener;
   private final Notices notices = new Notices();
   private final Thread thread;
   private volatile Observation latest;
   private volatile String leader;
 
-  Monitor(LocalCluster cluster, Listener listener) {
+  Monitor(Cluster cluster, Listener listener) {
     this.cluster = cluster;
     this.listener = listener;
     this.latest = cluster.observe();
     notices.next(latest);
     this.leader = notices.leaderInWords();
     this.thread = Thread.ofPlatform().daemon().name("monitor").unstarted(this::watch);
-    cluster.onUnexpectedEndOfNode(this::onUnexpectedEnd);
+    cluster.onUnexpectedEnd(notice -> listener.onChange(leader, List.of(notice)));
   }
 
   void start() {
@@ -52,7 +50,7 @@ final class Monitor implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.onUnexpectedEndOfNode((node, code) -> {});
+    cluster.onUnexpectedEnd(_ -> {});
     thread.interrupt();
   }
 
@@ -71,15 +69,5 @@ final class Monitor implements AutoCloseable {
     } catch (InterruptedException e) {
       // The session has ended.
     }
-  }
-
-  private void onUnexpectedEnd(NodeProcess node, OptionalInt code) {
-    String how = code.isPresent() ? " (exit code " + code.getAsInt() + ")" : "";
-    boolean dropped = cluster.node(node.id()).isEmpty();
-    String news =
-        dropped
-            ? "node " + node.id() + " was removed from the cluster and has ended"
-            : "node " + node.id() + " ended unexpectedly" + how + "; its log is " + node.log();
-    listener.onChange(leader, List.of(news));
   }
 }

@@ -1,6 +1,7 @@
 package io.raftctl.repl;
 
-import io.raftctl.cluster.LocalCluster;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.ScriptRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,18 +36,16 @@ public final class Prompt {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
-  private final LocalCluster cluster;
-  private final LineRunner runner;
+  private final Interpreter interpreter;
   private final ScriptRunner script;
   private final Path historyFile;
   private final Queue<String> pending = new ArrayDeque<>(); // Guarded by this.
   private boolean commandRuns; // Guarded by this.
 
-  /// @param script runs the lines with `runner`
+  /// @param script runs the lines with `interpreter`
   /// @param historyFile keeps the typed lines between sessions
-  public Prompt(LocalCluster cluster, LineRunner runner, ScriptRunner script, Path historyFile) {
-    this.cluster = cluster;
-    this.runner = runner;
+  public Prompt(Interpreter interpreter, ScriptRunner script, Path historyFile) {
+    this.interpreter = interpreter;
     this.script = script;
     this.historyFile = historyFile;
   }
@@ -56,9 +55,9 @@ public final class Prompt {
     JLINE.setLevel(Level.OFF);
     Reading reading = new Reading();
     try (Terminal terminal = terminal();
-        Monitor monitor = new Monitor(cluster, reading)) {
+        Monitor monitor = new Monitor(interpreter.cluster(), reading)) {
       Thread commandThread = Thread.currentThread();
-      LineReaderImpl reader = reader(terminal, new Completion(runner, cluster, monitor));
+      LineReaderImpl reader = reader(terminal, new Completion(interpreter, monitor));
       TypedLines lines = new TypedLines(reader);
       terminal.handle(
           Terminal.Signal.INT,
@@ -104,7 +103,7 @@ public final class Prompt {
   }
 
   private String prompt(String leader) {
-    return "raftctl " + cluster.description().name() + " " + leader + "> ";
+    return "raftctl " + interpreter.cluster().name() + " " + leader + "> ";
   }
 
   /// Prints notices while a line is being typed.

@@ -1,20 +1,11 @@
-/// The prompt for a local cluster, and scripts in its language.
+/// The prompt: lines that a user types at a terminal, for a real or a simulated cluster.
 ///
-/// ```
-/// terminal -> Prompt (JLine) --+
-///               ^   ^          +-> ScriptRunner -> LineRunner -> ClusterVerbs    kill, heal
-///     Completion+   +-Monitor  |                        |
-/// file, pipe ------------------+                        +------> CommandLine     status, submit
-/// ```
+/// Read `Prompt` first. It reads `TypedLines`, offers a `Completion`, runs the lines with the
+/// package `script`, and continues after failures. In between, it prints the `Notices` of
+/// `Monitor`. `PassedSignals` uses JLine's handlers of signals for commands that run another
+/// program.
 ///
-/// Read `LineRunner` first, which runs one line. `CommandWords`, `Selector` and `PartitionSides`
-/// parse lines. `ClusterVerbs` has the commands for node processes, and `CommandLine` those that
-/// also work in a shell. `ScriptRunner` stops a script at the first failure, or if the `Transcript`
-/// of a line does not match an `Expectation`. `Prompt` continues after failures. It reads
-/// `TypedLines`, and prints the notices of `Monitor` and `Notices`.
-///
-/// This package never imports the command line, picocli, gRPC or Netty. Only `Prompt`,
-/// `TypedLines`, `Completion` and `PassedSignals` use JLine.
+/// Only this package uses JLine. It never imports the command line, picocli, gRPC or Netty.
 @NullMarked
 package io.raftctl.repl;
 

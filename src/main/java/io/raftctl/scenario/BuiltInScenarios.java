@@ -3,7 +3,7 @@ package io.raftctl.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.repl.CommandWords;
+import io.raftctl.script.CommandWords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

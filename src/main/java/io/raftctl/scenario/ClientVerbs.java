@@ -7,45 +7,37 @@ import io.raftctl.node.Answer;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.repl.Times;
+import io.raftctl.script.Line;
+import io.raftctl.script.Times;
+import io.raftctl.script.Verb;
 import io.raftctl.simulation.ScriptedWorld;
-import io.raftctl.simulation.ScriptedWorld.Line;
 import io.raftctl.simulation.ScriptedWorld.NodeSummary;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.CommandText;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The commands of clients and operators, with the syntax and the output of the command line.
-final class ClientVerbs {
-  static final List<String> WORDS =
-      List.of("put", "del", "cas", "incr", "get", "keys", "status", "log", "leader", "member");
-
-  private static final Map<String, String> ARGUMENTS =
-      Map.of(
-          "get", "KEY",
-          "keys", "[PREFIX]",
-          "put", "KEY VALUE",
-          "cas", "KEY OLD NEW",
-          "del", "KEY",
-          "incr", "KEY [N]");
-
+/// The verbs of clients and operators of a simulated cluster, with the syntax and the output of the
+/// command line.
+record ClientVerbs(ScenarioCluster cluster) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int NEGATIVE = 1;
 
-  /// The options of a line and its other words, parsed like a command line.
-  private record LineOptions(List<String> words, Duration timeout, Consistency consistency) {
-    static LineOptions of(List<String> given) throws ClusterException {
+  /// A line whose options are parsed like those of a command line.
+  ///
+  /// @param words the other arguments
+  /// @param at the node to ask, or null for the leader
+  private record Request(
+      Line line, List<String> words, long micros, Consistency consistency, @Nullable NodeId at) {
+    static Request of(Line line) throws ClusterException {
       List<String> words = new ArrayList<>();
       Duration timeout = TIMEOUT;
       Consistency consistency = Consistency.LINEARIZABLE;
-      Iterator<String> rest = given.iterator();
+      Iterator<String> rest = line.words().iterator();
       while (rest.hasNext()) {
         String word = rest.next();
         if (word.equals("--")) {
@@ -66,7 +58,9 @@ final class ClientVerbs {
           }
         }
       }
-      return new LineOptions(words, timeout, consistency);
+      String at = line.at();
+      NodeId asked = at == null ? null : new NodeId(at);
+      return new Request(line, words, ScenarioCluster.micros(timeout), consistency, asked);
     }
 
     private static Consistency consistency(String text) throws ClusterException {
@@ -78,101 +72,104 @@ final class ClientVerbs {
       }
     }
 
-    long micros() {
-      return NodeVerbs.micros(timeout);
+    /// The command for the store, which takes this many arguments.
+    String command(int least, int most) throws ClusterException {
+      line.require(least <= words.size() && words.size() <= most);
+      List<String> all = new ArrayList<>(words);
+      all.addFirst(line.verb());
+      return CommandText.join(all);
+    }
+
+    /// The only argument after this action, such as the node in `log dump NODE`.
+    String after(String action) throws ClusterException {
+      line.require(words.size() == 2 && words.getFirst().equals(action));
+      return words.getLast();
     }
   }
 
-  private final ScriptedWorld world;
-  private final SimulatedNodeSelector selector;
-  private final PrintStream out;
-
-  ClientVerbs(ScriptedWorld world, PrintStream out) {
-    this.world = world;
-    this.selector = new SimulatedNodeSelector(world);
-    this.out = out;
+  private interface Body {
+    void run(Request request) throws ClusterException;
   }
 
-  /// Runs a command and returns its exit code.
-  ///
-  /// @param verb one of [#WORDS]
-  /// @param at the node to ask, or null for the leader
-  int run(String verb, List<String> given, @Nullable NodeId at) throws ClusterException {
-    LineOptions options = LineOptions.of(given);
-    List<String> words = options.words();
-    return switch (verb) {
-      case "get", "keys" -> read(verb, options, at);
-      case "put" -> write(verb, options, at, 2, 2);
-      case "cas" -> write(verb, options, at, 3, 3);
-      case "del" -> write(verb, options, at, 1, 1);
-      case "incr" -> write(verb, options, at, 1, 2);
-      case "status" -> status();
-      case "log" -> log(words);
-      case "leader" -> transfer(words, options);
-      case "member" -> member(words, options, at);
-      default -> throw new IllegalArgumentException("not one of WORDS: " + verb);
-    };
+  List<Verb> all() {
+    return List.of(
+        verb("put KEY VALUE", "Set a key", it -> write(it, 2, 2)),
+        verb("cas KEY OLD NEW", "Set a key if it has the old value", it -> write(it, 3, 3)),
+        verb("del KEY", "Delete a key", it -> write(it, 1, 1)),
+        verb("incr KEY [N]", "Add to a number", it -> write(it, 1, 2)),
+        verb("get KEY", "Read a key", this::get),
+        verb("keys [PREFIX]", "List keys", it -> print(it, read(it, 0))),
+        verb("status", "Show the state of the nodes", it -> status(it.line)),
+        verb("log dump NODE", "Show the entries of a node", this::log),
+        verb("leader transfer NODE", "Make a node the leader", this::transfer),
+        verb("member ls|remove NODE…", "List or remove members", this::member));
   }
 
-  private int write(String verb, LineOptions options, @Nullable NodeId at, int least, int most)
-      throws ClusterException {
-    Answer outcome =
-        world.submit(command(verb, options.words(), least, most), at, options.micros());
-    if (outcome instanceof Answer.Done done) {
-      return print(done.reply());
+  private static Verb verb(String usage, String description, Body body) {
+    return Verb.Kind.CLIENT.verb(usage, description, line -> body.run(Request.of(line)));
+  }
+
+  private void write(Request request, int least, int most) throws ClusterException {
+    String command = request.command(least, most);
+    print(request, reply(cluster.world().submit(command, request.at, request.micros)));
+  }
+
+  private void get(Request request) throws ClusterException {
+    Reply reply = read(request, 1);
+    if (!reply.ok()) {
+      throw ClusterException.negative("there is no key '" + request.words.getFirst() + "'", "");
     }
-    NodeVerbs.settle(outcome);
+    print(request, reply);
+  }
+
+  private Reply read(Request request, int least) throws ClusterException {
+    byte[] query = request.command(least, 1).getBytes(UTF_8);
+    return reply(cluster.world().read(query, request.consistency, request.at, request.micros));
+  }
+
+  private static Reply reply(Answer answer) throws ClusterException {
+    requireSuccess(answer);
+    if (answer instanceof Answer.Done done) {
+      return done.reply();
+    }
     throw ClusterException.indeterminate(
         "the outcome is unknown: the session has expired",
         "'sessions N' sets how many sessions the nodes keep");
   }
 
-  private int read(String verb, LineOptions options, @Nullable NodeId at) throws ClusterException {
-    boolean get = verb.equals("get");
-    String command = command(verb, options.words(), get ? 1 : 0, 1);
-    Answer outcome =
-        world.read(command.getBytes(UTF_8), options.consistency(), at, options.micros());
-    if (outcome instanceof Answer.Done done) {
-      if (get && !done.reply().ok()) {
-        throw ClusterException.negative("there is no key '" + options.words().getFirst() + "'", "");
-      }
-      return print(done.reply());
+  /// Fails if the answer is not a success. The caller handles [Answer.Known].
+  static void requireSuccess(Answer answer) throws ClusterException {
+    switch (answer) {
+      case Answer.Done _, Answer.Known _ -> {}
+      case Answer.NotLeader _ ->
+          throw ClusterException.unavailable("no node leads", "try: wait leader");
+      case Answer.Unavailable(String reason, _) ->
+          throw ClusterException.unavailable("nothing was changed: " + reason, "see 'status'");
+      case Answer.Denied(String reason, String hint) -> throw ClusterException.denied(reason, hint);
+      case Answer.Indeterminate(String reason) ->
+          throw ClusterException.indeterminate(
+              "the outcome is unknown: " + reason, "it may still take effect");
     }
-    NodeVerbs.settle(outcome);
-    throw ClusterException.indeterminate(
-        "the outcome is unknown: the session has expired",
-        "'sessions N' sets how many sessions the nodes keep");
   }
 
-  private static String command(String verb, List<String> words, int least, int most)
-      throws ClusterException {
-    if (words.size() < least || words.size() > most) {
-      throw ClusterException.usage("usage: " + verb + " " + ARGUMENTS.get(verb), "");
-    }
-    List<String> all = new ArrayList<>(List.of(verb));
-    all.addAll(words);
-    return CommandText.join(all);
-  }
-
-  private int print(Reply reply) {
+  private static void print(Request request, Reply reply) {
     if (!reply.text().isEmpty()) {
-      out.println(reply.text());
+      request.line.print(reply.text());
     }
-    return reply.ok() ? 0 : NEGATIVE;
+    request.line.exitWith(reply.ok() ? 0 : NEGATIVE);
   }
 
-  private int status() {
-    NodeId leader = world.leader().orElse(null);
-    List<NodeSummary> states = selector.cluster().stream().map(world::state).toList();
+  private void status(Line line) {
+    NodeId leader = cluster.world().leader().orElse(null);
+    List<NodeSummary> states = cluster.ids().stream().map(cluster::state).toList();
     long term = states.stream().mapToLong(NodeSummary::term).max().orElse(0);
-    out.println(
+    line.print(
         "cluster simulated, %s, term %d"
             .formatted(leader == null ? "no leader" : "leader " + leader, term));
-    out.println(row("ID", "ROLE", "TERM", "COMMIT", "APPLIED", "LAST", "FIRST", "SNAPSHOT"));
+    line.print(row("ID", "ROLE", "TERM", "COMMIT", "APPLIED", "LAST", "FIRST", "SNAPSHOT"));
     for (NodeSummary node : states) {
-      boolean down = node.role().equals("down");
-      out.println(
-          down
+      line.print(
+          node.role().equals("down")
               ? row(node.id(), node.role(), "-", "-", "-", "-", "-", "-")
               : row(
                   node.id(),
@@ -186,73 +183,59 @@ final class ClientVerbs {
     }
     for (NodeSummary node : states) {
       if (!node.damage().isEmpty()) {
-        out.println("disk of " + node.id() + ": " + node.damage());
+        line.print("disk of " + node.id() + ": " + node.damage());
       }
     }
-    return leader == null ? NEGATIVE : 0;
+    line.exitWith(leader == null ? NEGATIVE : 0);
   }
 
   private static String row(Object... cells) {
     return "%-4s%-15s%-6s%-8s%-9s%-6s%-7s%s".formatted(cells).stripTrailing();
   }
 
-  private int log(List<String> words) throws ClusterException {
-    if (words.size() != 2 || !words.getFirst().equals("dump")) {
-      throw ClusterException.usage("usage: log dump NODE", "");
-    }
-    for (Line line : world.log(selector.node(words.get(1)))) {
-      String what =
-          line.damaged()
+  private void log(Request request) throws ClusterException {
+    for (ScriptedWorld.Line entry : cluster.world().log(cluster.node(request.after("dump")))) {
+      String content =
+          entry.damaged()
               ? "damaged"
-              : switch (line.kind()) {
+              : switch (entry.kind()) {
                 case NO_OP -> "no-op";
                 case CONFIGURATION -> "configuration";
-                case COMMAND -> "command\t" + line.command();
+                case COMMAND -> "command\t" + entry.command();
               };
-      out.println(line.id().index() + "\t" + line.id().term() + "\t" + what);
+      request.line.print(entry.id().index() + "\t" + entry.id().term() + "\t" + content);
     }
-    return 0;
   }
 
-  private int transfer(List<String> words, LineOptions options) throws ClusterException {
-    if (words.size() != 2 || !words.getFirst().equals("transfer")) {
-      throw ClusterException.usage("usage: leader transfer NODE", "");
-    }
-    NodeId target = selector.node(words.get(1));
-    selector.leader();
+  private void transfer(Request request) throws ClusterException {
+    NodeId target = cluster.node(request.after("transfer"));
+    cluster.node("leader"); // Waits for one.
+    ScriptedWorld world = cluster.world();
     world.transfer(target);
-    if (!world.passUntil(
-        () -> world.leader().filter(target::equals).isPresent(), options.micros())) {
+    if (!world.passUntil(() -> world.leader().filter(target::equals).isPresent(), request.micros)) {
       throw ClusterException.unavailable(
           "node " + target + " did not take over in time", "try again");
     }
-    out.println(target + " leads term " + world.state(target).term());
-    return 0;
+    request.line.print(target + " leads term " + world.state(target).term());
   }
 
-  private int member(List<String> words, LineOptions options, @Nullable NodeId at)
-      throws ClusterException {
-    if (words.equals(List.of("ls"))) {
-      members(at == null ? selector.leader() : at);
-      return 0;
+  private void member(Request request) throws ClusterException {
+    List<String> words = request.words;
+    NodeId asked = request.at;
+    if (!words.equals(List.of("ls"))) {
+      request.line.require(words.size() > 1 && words.getFirst().equals("remove"));
+      List<NodeId> leaving =
+          ScenarioCluster.nodeIds(cluster.select(words.subList(1, words.size())));
+      requireSuccess(cluster.world().remove(leaving, asked, request.micros));
+      asked = null; // The leader knows the new members.
     }
-    if (words.size() < 2 || !words.getFirst().equals("remove")) {
-      throw ClusterException.usage("usage: member ls, or member remove NODE…", "");
-    }
-    NodeVerbs.settle(
-        world.remove(selector.nodes(words.subList(1, words.size())), at, options.micros()));
-    members(selector.leader());
-    return 0;
-  }
-
-  private void members(NodeId asked) {
-    Configuration members = world.members(asked);
+    Configuration members = cluster.world().members(asked == null ? cluster.node("leader") : asked);
     for (NodeId id : members.members()) {
       String role =
           members.voters().contains(id)
               ? "voter"
               : members.learners().contains(id) ? "learner" : "leaving";
-      out.println("%-4s%s".formatted(id, role));
+      request.line.print("%-4s%s".formatted(id, role));
     }
   }
 }

@@ -3,11 +3,14 @@ package io.raftctl.scenario;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
+import io.raftctl.script.Line;
+import io.raftctl.script.Verb;
 import io.raftctl.simulation.config.WorldConfig;
 import io.raftctl.simulation.config.WorldText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The settings of the simulated cluster, which a script makes in its first lines.
 final class ScenarioSetup {
@@ -15,10 +18,20 @@ final class ScenarioSetup {
 
   private Map<String, String> values = Map.of();
   private long seed = 1;
+  private boolean closed;
 
-  /// Whether a line with this first word is a setting.
-  static boolean knows(String word) {
-    return word.equals(SEED) || WorldText.WORDS.contains(word);
+  List<Verb> verbs() {
+    return Stream.concat(Stream.of(SEED), WorldText.WORDS.stream())
+        .map(
+            word ->
+                Verb.Kind.SETTING.verb(
+                    word + " VALUE", "A setting; see docs/test/scenarios.md", this::set))
+        .toList();
+  }
+
+  /// Refuses all further settings, because the nodes have started.
+  void close() {
+    closed = true;
   }
 
   /// The seed of all random decisions.
@@ -31,13 +44,17 @@ final class ScenarioSetup {
     return WorldText.world(values);
   }
 
-  void set(List<String> words) throws ClusterException {
-    String word = words.getFirst();
-    if (words.size() != 2) {
+  private void set(Line line) throws ClusterException {
+    String word = line.verb();
+    if (closed) {
+      throw ClusterException.usage(
+          "the cluster has already started", "'" + word + "' must come before all other lines");
+    }
+    if (line.words().size() != 1) {
       throw ClusterException.usage(
           "usage: " + word + " VALUE", "for example: nodes 5, features paper");
     }
-    String value = words.get(1);
+    String value = line.words().getFirst();
     if (word.equals(SEED)) {
       seed = seed(value);
       return;

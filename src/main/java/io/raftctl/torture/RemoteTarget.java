@@ -7,12 +7,14 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
+import io.raftctl.cluster.ClusterLinks;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.torture.nemesis.Fault;
 import io.raftctl.torture.nemesis.Gate;
 import io.raftctl.torture.nemesis.Nemesis;
-import io.raftctl.torture.nemesis.RemoteLinks;
 import io.raftctl.torture.nemesis.RemoteNemesis;
+import io.raftctl.torture.nemesis.RepeatedLinks;
+import io.raftctl.torture.nemesis.Repeater;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// ends this process.
 public final class RemoteTarget implements Target {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration RETRY_TIME = Duration.ofSeconds(20);
   private static final long POLL_MILLIS = 50;
 
   private final RemoteCluster cluster;
@@ -36,7 +37,7 @@ public final class RemoteTarget implements Target {
   private final Endpoints endpoints;
   private final String run;
   private final Path folder;
-  private final RemoteLinks links;
+  private final RepeatedLinks links;
   private final Gate gate = new Gate();
   private final Healing healing;
   private volatile boolean kept;
@@ -59,7 +60,7 @@ public final class RemoteTarget implements Target {
     this.endpoints = Endpoints.parse(String.join(",", cluster.addresses().values()), "torture");
     this.run = run;
     this.folder = folder;
-    this.links = new RemoteLinks(cluster.addresses(), RETRY_TIME);
+    this.links = new RepeatedLinks(new ClusterLinks(cluster.addresses()), Repeater.USUAL);
     this.healing = new Healing(this::heal, unhealed);
   }
 

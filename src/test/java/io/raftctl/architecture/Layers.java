@@ -42,6 +42,7 @@ final class Layers {
     DIRECT.put("client.store", List.of("client", "store"));
     DIRECT.put("cluster", List.of("client", "process"));
     DIRECT.put("benchmark", List.of("cluster"));
+    DIRECT.put("script", List.of("cluster", "store"));
     DIRECT.put("repl", List.of("cluster"));
     DIRECT.put("scenario", List.of("repl", "simulation"));
     DIRECT.put("torture", List.of("cluster", "client.store", "linearizability"));

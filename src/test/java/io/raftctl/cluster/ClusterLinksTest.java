@@ -123,7 +123,7 @@ class ClusterLinksTest {
         assertFails(
             ErrorCode.INDETERMINATE,
             "the links of node 2 may have changed: ",
-            () -> links.cut(List.of("2"), List.of("1")));
+            () -> links.cut(List.of("2"), List.of("1"), false));
         assertThat(node.count("POST /v1/block")).isOne();
       }
     }
@@ -136,7 +136,7 @@ class ClusterLinksTest {
       HttpServer server = listenFor(node);
       try {
         assertThat(node.pause()).isTrue();
-        cluster.links().cut(List.of("1"), List.of("2"));
+        cluster.links().cut(List.of("1"), List.of("2"), false);
         cluster.kill(cluster.nodes().getLast());
         cluster.links().heal();
         assertThat(requests).isEmpty();
@@ -160,7 +160,7 @@ class ClusterLinksTest {
     HttpServer server = listenFor(one.nodes().getFirst());
     try {
       assertThat(one.nodes().getFirst().pause()).isTrue();
-      one.links().cut(List.of("1"), List.of("2"));
+      one.links().cut(List.of("1"), List.of("2"), false);
       one.catchUp();
       assertThat(requests).isEmpty();
 
@@ -182,7 +182,7 @@ class ClusterLinksTest {
       HttpServer server = listenFor(node);
       try {
         assertThat(node.pause()).isTrue();
-        cluster.links().cut(List.of("1"), List.of("2"));
+        cluster.links().cut(List.of("1"), List.of("2"), false);
         Signal.CONT.sendTo(
             Objects.requireNonNull(cluster.description().nodes().getFirst().process()));
         Await.until("the node runs", () -> node.state() == NodeProcess.State.RUNNING);

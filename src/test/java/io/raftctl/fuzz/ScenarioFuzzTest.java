@@ -3,7 +3,8 @@ package io.raftctl.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.scenario.SimulatedRunner;
+import io.raftctl.scenario.ScenarioCluster;
+import io.raftctl.script.Interpreter;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -122,9 +123,11 @@ class ScenarioFuzzTest {
 
   private void attempt(RandomGenerator random) {
     List<String> script = script(random);
-    SimulatedRunner runner =
-        new SimulatedRunner(
-            this::record, new PrintStream(OutputStream.nullOutputStream()), RunObservers.none());
+    Interpreter runner =
+        new Interpreter(
+            new ScenarioCluster(RunObservers.none()),
+            this::record,
+            new PrintStream(OutputStream.nullOutputStream()));
     complaints.clear();
     for (String line : script) {
       runner.run(line);

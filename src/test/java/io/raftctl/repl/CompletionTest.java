@@ -7,6 +7,14 @@ import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.ShellNode;
+import io.raftctl.scenario.ScenarioCluster;
+import io.raftctl.script.Cluster;
+import io.raftctl.script.ClusterPages;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.ProcessCluster;
+import io.raftctl.script.RecordedCommandLine;
+import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.testing.Await;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -14,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jline.reader.Candidate;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
@@ -49,17 +58,37 @@ class CompletionTest {
             false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
-    try (LocalCluster cluster = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());
-        Monitor monitor = new Monitor(cluster, (_, _) -> {})) {
-      LineRunner runner = new LineRunner(cluster, new RecordedCommandLine(), NO_PAGES, out);
-      Completion completion = new Completion(runner, cluster, monitor);
+    try (LocalCluster local = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting())) {
+      Cluster cluster = new ProcessCluster(local, new RecordedCommandLine(), NO_PAGES);
+      Completion completion =
+          new Completion(new Interpreter(cluster, _ -> 1, out), new Monitor(cluster, (_, _) -> {}));
 
-      assertThat(offered(completion, "wait ")).containsExactly("leader", "leads", "converged");
+      assertThat(offered(completion, "wait "))
+          .containsExactly("leader", "leads", "log", "converged");
       assertThat(offered(completion, "wait leads ")).contains("1", "2", "follower");
       assertThat(offered(completion, "wait leader ")).isEmpty();
       assertThat(offered(completion, "log ")).containsExactly("dump", "verify");
       assertThat(offered(completion, "log dump ")).isEmpty();
       assertThat(offered(completion, "help ")).contains("exit", "kill", "log");
+    }
+  }
+
+  @Test
+  void promptFollowsASimulatedCluster() {
+    Cluster cluster = new ScenarioCluster(RunObservers.none());
+    Interpreter lines =
+        new Interpreter(cluster, _ -> 1, new PrintStream(OutputStream.nullOutputStream()));
+    lines.run("wait leader");
+    List<String> notices = new CopyOnWriteArrayList<>();
+    try (Monitor monitor = new Monitor(cluster, (_, news) -> notices.addAll(news))) {
+      monitor.start();
+      Completion completion = new Completion(lines, monitor);
+      assertThat(offered(completion, "")).contains("kill", "rot", "put").doesNotContain("save");
+      assertThat(offered(completion, "kill ")).contains("1", "3", "leader");
+
+      lines.run("leader transfer follower");
+
+      Await.until("a notice", () -> notices.stream().anyMatch(it -> it.startsWith("new leader")));
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftctl.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.script.Interpreter;
 import io.raftctl.simulation.PlayedSeed;
 import io.raftctl.simulation.ScriptedWorld;
 import io.raftctl.simulation.Simulation;
@@ -35,15 +36,16 @@ class EventsTest {
   private void play(List<String> lines) {
     world.set(null);
     MergedEvents events = new MergedEvents();
-    SimulatedRunner runner =
-        new SimulatedRunner(
+    Interpreter runner =
+        new Interpreter(
+            new ScenarioCluster(
+                RunObservers.of(null, events),
+                (seed, config, observers) -> {
+                  world.set(new ScriptedWorld(seed, config, observers));
+                  return world.get();
+                }),
             failure -> 1,
-            new PrintStream(new ByteArrayOutputStream(), false, UTF_8),
-            RunObservers.of(null, events),
-            (seed, config, observers) -> {
-              world.set(new ScriptedWorld(seed, config, observers));
-              return world.get();
-            });
+            new PrintStream(new ByteArrayOutputStream(), false, UTF_8));
     for (String line : lines) {
       // The script may expect that a line fails, but only a broken node ends the session.
       assertThat(runner.run(line).ends()).as(line).isFalse();

@@ -3,7 +3,8 @@ package io.raftctl.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.repl.LineRunner.Result;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.Interpreter.Result;
 import io.raftctl.simulation.BrokenWorld;
 import io.raftctl.simulation.PlayedSeed;
 import io.raftctl.simulation.ScriptedWorld;
@@ -31,21 +32,22 @@ class SeedScriptTest {
   private final List<ScriptedWorld> stages = new ArrayList<>();
 
   /// @return whether all lines ended with 0
-  private boolean run(List<String> lines, SimulatedRunner.Worlds worlds) {
+  private boolean run(List<String> lines, ScenarioCluster.Worlds worlds) {
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), false, UTF_8);
-    SimulatedRunner runner =
-        new SimulatedRunner(
+    Interpreter runner =
+        new Interpreter(
+            new ScenarioCluster(
+                RunObservers.none(),
+                (seed, config, observers) -> {
+                  ScriptedWorld world = worlds.begin(seed, config, observers);
+                  stages.add(world);
+                  return world;
+                }),
             failure -> {
               reports.add(failure.problem().message());
               return 1;
             },
-            out,
-            RunObservers.none(),
-            (seed, config, observers) -> {
-              ScriptedWorld world = worlds.begin(seed, config, observers);
-              stages.add(world);
-              return world;
-            });
+            out);
     for (String line : lines) {
       Result result = runner.run(line);
       if (result.exitCode() != 0) {

@@ -2,6 +2,7 @@ package io.raftctl.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.script.Interpreter;
 import io.raftctl.simulation.BrokenWorld;
 import io.raftctl.simulation.ScriptedWorld;
 import io.raftctl.simulation.observers.RunObservers;
@@ -16,17 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The simulator checks the answers to its clients while commands of a script write the same keys.
 class SimulatedClientsTest {
   private final List<String> reports = new ArrayList<>();
-  private final SimulatedRunner runner = runner(ScriptedWorld::new);
+  private final Interpreter runner = runner(ScriptedWorld::new);
 
-  private SimulatedRunner runner(SimulatedRunner.Worlds worlds) {
-    return new SimulatedRunner(
+  private Interpreter runner(ScenarioCluster.Worlds worlds) {
+    return new Interpreter(
+        new ScenarioCluster(RunObservers.none(), worlds),
         failure -> {
           reports.add(failure.problem().message());
           return 1;
         },
-        new PrintStream(OutputStream.nullOutputStream()),
-        RunObservers.none(),
-        worlds);
+        new PrintStream(OutputStream.nullOutputStream()));
   }
 
   /// Runs lines that must not fail. A negative reply is no failure.
@@ -77,7 +77,7 @@ class SimulatedClientsTest {
 
   @Test
   void oldAnswerToALineOfTheScriptIsFound() {
-    SimulatedRunner runner = runner(BrokenWorld::withStaleReads);
+    Interpreter runner = runner(BrokenWorld::withStaleReads);
     for (String line : List.of("put k old", "partition 1 | 2 3", "wait leader", "put k new")) {
       assertThat(runner.run(line).exitCode()).as(line).isZero();
     }

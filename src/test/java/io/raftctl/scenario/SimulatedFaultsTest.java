@@ -3,7 +3,8 @@ package io.raftctl.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.repl.LineRunner.Result;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.Interpreter.Result;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.ByteArrayOutputStream;
@@ -17,8 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulatedFaultsTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final RunObservers observers = RunObservers.none();
-  private final SimulatedRunner runner =
-      new SimulatedRunner(_ -> 1, new PrintStream(out, true, UTF_8), observers);
+  private final Interpreter runner =
+      new Interpreter(new ScenarioCluster(observers), _ -> 1, new PrintStream(out, true, UTF_8));
 
   /// Runs a line, and returns its output.
   private String run(String line) {

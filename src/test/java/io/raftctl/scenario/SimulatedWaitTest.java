@@ -3,7 +3,8 @@ package io.raftctl.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.repl.LineRunner.Result;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.Interpreter.Result;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -12,8 +13,9 @@ import org.junit.jupiter.api.Test;
 /// Scripts over a simulated cluster wait for a leader that can commit, or until all members agree.
 class SimulatedWaitTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final SimulatedRunner runner =
-      new SimulatedRunner(_ -> 1, new PrintStream(out, true, UTF_8), RunObservers.none());
+  private final Interpreter runner =
+      new Interpreter(
+          new ScenarioCluster(RunObservers.none()), _ -> 1, new PrintStream(out, true, UTF_8));
 
   /// Runs a line, and returns its output.
   private String run(String line) {

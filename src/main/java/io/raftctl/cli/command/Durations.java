@@ -1,6 +1,6 @@
 package io.raftctl.cli.command;
 
-import io.raftctl.repl.Times;
+import io.raftctl.script.Times;
 import java.time.Duration;
 
 /// The times that options take, within their limits: `300ms`, `5s`, `1.5s`, `2m`.

@@ -13,11 +13,12 @@ import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.cluster.JavaNodeProgram;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
-import io.raftctl.repl.CommandLine;
-import io.raftctl.repl.LineRunner;
 import io.raftctl.repl.Prompt;
-import io.raftctl.repl.ScriptRunner;
-import io.raftctl.repl.Transcript;
+import io.raftctl.script.CommandLine;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.ProcessCluster;
+import io.raftctl.script.ScriptRunner;
+import io.raftctl.script.Transcript;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -195,9 +196,13 @@ final class ClusterSession {
     PrintStream err = console.err();
     PrintStream errors = lines == null ? transcript.over(err) : transcript.heldBack();
     Report recorded = new Report(console.writing(transcript.over(out), errors), report.json());
-    LineRunner runner =
-        new LineRunner(cluster, commandLine.apply(recorded), pages, recorded.console().out());
-    ScriptRunner script = new ScriptRunner(runner::run, out, err, transcript);
+    CommandLine commands = commandLine.apply(recorded);
+    Interpreter interpreter =
+        new Interpreter(
+            new ProcessCluster(cluster, commands, pages),
+            commands::report,
+            recorded.console().out());
+    ScriptRunner script = new ScriptRunner(interpreter::run, out, err, transcript, _ -> {});
     if (lines == null) {
       describe(cluster, pages.address(), out);
       report.line("help lists the commands; " + farewell);
@@ -215,7 +220,7 @@ final class ClusterSession {
       return ExitCode.of(code);
     }
     Path history = ClusterRegistry.stateFolder(console.env()).resolve("history");
-    new Prompt(cluster, runner, script, history).run();
+    new Prompt(interpreter, script, history).run();
     return ExitCode.DONE;
   }
 

@@ -13,7 +13,7 @@ import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.cluster.JavaNodeProgram;
 import io.raftctl.cluster.LocalCluster;
-import io.raftctl.repl.CommandLine;
+import io.raftctl.script.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,10 @@ package io.raftctl.cli.scenario;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.repl.ScriptRunner;
-import io.raftctl.repl.Transcript;
-import io.raftctl.scenario.SimulatedRunner;
+import io.raftctl.scenario.ScenarioCluster;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.ScriptRunner;
+import io.raftctl.script.Transcript;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,10 +22,10 @@ record SimulatedScript(String source, String text) {
     Transcript transcript = new Transcript();
     Console kept = console.writing(transcript.over(console.out()), transcript.heldBack());
     Report recorded = new Report(kept, report.json());
-    SimulatedRunner runner =
-        new SimulatedRunner(e -> recorded.actionFailed(e).code(), kept.out(), observers);
+    ScenarioCluster cluster = new ScenarioCluster(observers);
+    Interpreter lines = new Interpreter(cluster, e -> recorded.actionFailed(e).code(), kept.out());
     int code =
-        new ScriptRunner(runner::run, console.out(), console.err(), transcript, runner::comment)
+        new ScriptRunner(lines::run, console.out(), console.err(), transcript, cluster::comment)
             .run(new BufferedReader(new StringReader(text)), source);
     return ExitCode.of(code);
   }

@@ -8,225 +8,139 @@ import io.raftctl.simulation.time.Millis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// Parses the lines for actions that occur only in the recorded run of a seed; [Action#line] writes
 /// them. The other actions have verbs that every scenario may use.
 public final class ActionReader {
-  /// The verbs, with their usage.
-  private enum Verb {
-    CLIENT("client C.N put KEY|incr|get KEY linearizable|lease|stale|store KIND"),
-    DISK("disk NODE full BYTES [writing|receiving]|room|crash N|fail N|hang [TIME]"),
-    MEMORY("memory NODE PERCENT"),
-    LOSE_DISK("lose-disk NODE"),
-    HAND_OVER("hand-over NODE [NODE]"),
-    CHANGE("change NODE [voters NODE…] [learners NODE…]"),
-    JOIN("join NODE"),
-    MOVE("move NODE"),
-    SUSPEND("suspend NODE TIME");
+  /// The verbs, with their help and the form of their arguments.
+  public enum Syntax {
+    CLIENT(
+        "client C.N put KEY|incr|get KEY linearizable|lease|stale|store KIND",
+        "Send a request, and do not wait for the answer",
+        "N\\.N (put W|incr|get W (linearizable|lease|stale)|store W)"),
+    DISK(
+        "disk NODE full BYTES [writing|receiving]|room|crash N|fail N|hang [TIME]",
+        "Give a disk a fault, or room again",
+        "W (full N( writing| receiving)?|room|(crash|fail) (?!0+$)N|hang( W)?)"),
+    MEMORY("memory NODE PERCENT", "Set the part of the heap that is in use", "W N"),
+    LOSE_DISK("lose-disk NODE", "Restart a node with an empty disk", "W"),
+    HAND_OVER("hand-over NODE [NODE]", "Ask a leader to transfer the leadership", "W( W)?"),
+    CHANGE(
+        "change NODE [voters NODE…] [learners NODE…]",
+        "Ask a leader to change the members",
+        "W( (voters|learners)( W)*)?"),
+    JOIN("join NODE", "Let a spare node ask to join", "W"),
+    MOVE("move NODE", "Restart a node at another address", "W"),
+    SUSPEND("suspend NODE TIME", "Suspend a machine with its clock", "W W");
 
     private final String usage;
+    private final String description;
+    private final String form;
 
-    Verb(String usage) {
+    /// @param form a regular expression in which `W` is a word and `N` a number
+    Syntax(String usage, String description, String form) {
       this.usage = usage;
+      this.description = description;
+      // Line ends separate the words, because a key may contain blanks.
+      this.form = form.replace(" ", "\n").replace("W", "[^\n]*").replace("N", "[0-9]{1,9}");
     }
 
-    String word() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    public String usage() {
+      return usage;
+    }
+
+    public String description() {
+      return description;
     }
   }
 
   /// The verbs that [#read] accepts.
-  public static final List<String> VERBS = List.of(Verb.values()).stream().map(Verb::word).toList();
+  static final List<String> VERBS =
+      Stream.of(Syntax.values()).map(it -> it.usage.split(" ", 2)[0]).toList();
 
-  private final List<String> words;
-  private final Verb verb;
+  private ActionReader() {}
 
-  private ActionReader(List<String> words) {
-    this.words = words;
-    this.verb = Verb.values()[VERBS.indexOf(words.getFirst())];
-  }
-
-  /// @param words the words of a line; the first one is in [#VERBS]; nodes are given by id
+  /// @param words the words of a line; the first one is a verb of [Syntax]; nodes are given by id
   /// @throws IllegalArgumentException if they are invalid; the message is the usage
   public static Action read(List<String> words) {
-    return new ActionReader(words).read();
-  }
-
-  private Action read() {
-    return switch (verb) {
-      case CLIENT -> client();
-      case DISK -> disk();
-      case MEMORY -> memory();
-      case LOSE_DISK -> new Action.LoseDisk(onlyNode());
-      case HAND_OVER ->
-          words.size() == 3
-              ? new Action.HandOver(node(1), node(2))
-              : new Action.HandOver(onlyNode(), null);
-      case CHANGE -> change();
-      case JOIN -> new Action.Join(onlyNode());
-      case MOVE -> new Action.Move(onlyNode());
-      case SUSPEND -> {
-        requireSize(3);
-        yield new Action.Suspend(node(1), micros(2));
-      }
-    };
-  }
-
-  private IllegalArgumentException misused() {
-    return new IllegalArgumentException("usage: " + verb.usage);
-  }
-
-  private String word(int at) {
-    if (at >= words.size()) {
-      throw misused();
+    Syntax syntax = Syntax.values()[VERBS.indexOf(words.getFirst())];
+    List<String> arguments = words.subList(1, words.size());
+    String usage = "usage: " + syntax.usage;
+    if (arguments.isEmpty() || !String.join("\n", arguments).matches(syntax.form)) {
+      throw new IllegalArgumentException(usage);
     }
-    return words.get(at);
-  }
-
-  private void requireSize(int size) {
-    if (words.size() != size) {
-      throw misused();
-    }
-  }
-
-  private NodeId node(int at) {
-    if (!NodeId.isLegal(word(at))) {
-      throw misused();
-    }
-    return new NodeId(word(at));
-  }
-
-  private NodeId onlyNode() {
-    requireSize(2);
-    return node(1);
-  }
-
-  private int number(String text) {
-    if (!text.matches("[0-9]{1,9}")) {
-      throw misused();
-    }
-    return Integer.parseInt(text);
-  }
-
-  private Action client() {
-    String[] parts = word(1).split("\\.", -1);
-    if (parts.length != 2) {
-      throw misused();
-    }
-    Request request =
-        switch (word(2)) {
-          case "put" -> {
-            requireSize(4);
-            yield new Request.Put(word(3));
-          }
-          case "incr" -> {
-            requireSize(3);
-            yield new Request.Incr();
-          }
-          case "get" -> {
-            requireSize(5);
-            yield new Request.Get(word(3), consistency(word(4)));
-          }
-          case "store" -> {
-            requireSize(4);
-            yield new Request.Store(storeRequest(word(3)));
-          }
-          default -> throw misused();
-        };
-    return new Action.Ask(number(parts[0]), number(parts[1]), request);
-  }
-
-  private Consistency consistency(String text) {
-    for (Consistency one : Consistency.values()) {
-      if (one.name().toLowerCase(Locale.ROOT).equals(text)) {
-        return one;
-      }
-    }
-    throw misused();
-  }
-
-  private StoreRequest storeRequest(String text) {
-    for (StoreRequest one : StoreRequest.values()) {
-      if (one.word().equals(text)) {
-        return one;
-      }
-    }
-    throw misused();
-  }
-
-  private Action disk() {
-    DiskFault fault =
-        switch (word(2)) {
-          case "full" -> full();
-          case "room" -> {
-            requireSize(3);
-            yield new DiskFault.Room();
-          }
-          case "crash" -> new DiskFault.Crash(operations());
-          case "fail" -> new DiskFault.Fail(operations());
-          case "hang" -> words.size() == 3 ? new DiskFault.HangForGood() : hang();
-          default -> throw misused();
-        };
-    return new Action.Disk(node(1), fault);
-  }
-
-  private Action memory() {
-    requireSize(3);
-    return new Action.Memory(node(1), number(word(2)));
-  }
-
-  private DiskFault full() {
-    long bytes = number(word(3));
-    if (words.size() == 4) {
-      return new DiskFault.Full(bytes);
-    }
-    requireSize(5);
-    return switch (word(4)) {
-      case "receiving" -> new DiskFault.FullInSnapshot(true, bytes);
-      case "writing" -> new DiskFault.FullInSnapshot(false, bytes);
-      default -> throw misused();
-    };
-  }
-
-  private int operations() {
-    requireSize(4);
-    int operations = number(word(3));
-    if (operations < 1) {
-      throw misused();
-    }
-    return operations;
-  }
-
-  private DiskFault hang() {
-    requireSize(4);
-    return new DiskFault.Hang(micros(3));
-  }
-
-  private long micros(int at) {
     try {
-      return Millis.micros(word(at));
-    } catch (IllegalArgumentException e) {
-      throw misused();
+      return action(syntax, arguments);
+    } catch (IllegalArgumentException e) { // An invalid id, time or kind.
+      throw new IllegalArgumentException(usage, e);
     }
   }
 
-  private Action change() {
-    NodeId asked = node(1);
+  private static Action action(Syntax syntax, List<String> words) {
+    String first = words.getFirst();
+    String last = words.getLast();
+    return switch (syntax) {
+      case CLIENT -> {
+        String[] numbers = first.split("\\.", -1);
+        yield new Action.Ask(
+            Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]), request(words));
+      }
+      case DISK -> new Action.Disk(new NodeId(first), diskFault(words));
+      case MEMORY -> new Action.Memory(new NodeId(first), Integer.parseInt(last));
+      case LOSE_DISK -> new Action.LoseDisk(new NodeId(first));
+      case HAND_OVER ->
+          new Action.HandOver(new NodeId(first), words.size() == 1 ? null : new NodeId(last));
+      case CHANGE -> change(words);
+      case JOIN -> new Action.Join(new NodeId(first));
+      case MOVE -> new Action.Move(new NodeId(first));
+      case SUSPEND -> new Action.Suspend(new NodeId(first), Millis.micros(last));
+    };
+  }
+
+  private static Request request(List<String> words) {
+    String last = words.getLast();
+    return switch (words.get(1)) {
+      case "put" -> new Request.Put(last);
+      case "incr" -> new Request.Incr();
+      case "get" ->
+          new Request.Get(words.get(2), Consistency.valueOf(last.toUpperCase(Locale.ROOT)));
+      default ->
+          new Request.Store(
+              Stream.of(StoreRequest.values())
+                  .filter(kind -> kind.word().equals(last))
+                  .findFirst()
+                  .orElseThrow(IllegalArgumentException::new));
+    };
+  }
+
+  private static DiskFault diskFault(List<String> words) {
+    String last = words.getLast();
+    return switch (words.get(1)) {
+      case "full" ->
+          words.size() == 3
+              ? new DiskFault.Full(Long.parseLong(last))
+              : new DiskFault.FullInSnapshot(
+                  last.equals("receiving"), Long.parseLong(words.get(2)));
+      case "room" -> new DiskFault.Room();
+      case "crash" -> new DiskFault.Crash(Integer.parseInt(last));
+      case "fail" -> new DiskFault.Fail(Integer.parseInt(last));
+      default ->
+          words.size() == 2 ? new DiskFault.HangForGood() : new DiskFault.Hang(Millis.micros(last));
+    };
+  }
+
+  private static Action change(List<String> words) {
     List<NodeId> voters = new ArrayList<>();
     List<NodeId> learners = new ArrayList<>();
-    List<NodeId> to = null;
-    for (int at = 2; at < words.size(); at++) {
-      switch (word(at)) {
-        case "voters" -> to = voters;
-        case "learners" -> to = learners;
-        default -> {
-          if (to == null) {
-            throw misused();
-          }
-          to.add(node(at));
-        }
+    List<NodeId> current = voters;
+    for (String word : words.subList(1, words.size())) {
+      switch (word) {
+        case "voters" -> current = voters;
+        case "learners" -> current = learners;
+        default -> current.add(new NodeId(word));
       }
     }
-    return new Action.Change(asked, voters, learners);
+    return new Action.Change(new NodeId(words.getFirst()), voters, learners);
   }
 }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /// Cuts off a minority of the nodes, in both directions or in one.
 final class LinkNemesis {
-  private final Links links;
+  private final RepeatedLinks links;
   private final Supplier<List<String>> nodes;
   private final TargetNodes targets;
   private final Gate gate;
@@ -16,7 +16,11 @@ final class LinkNemesis {
 
   /// @param nodes the ids of all nodes, also of those that are never cut off
   LinkNemesis(
-      Links links, Supplier<List<String>> nodes, TargetNodes targets, Gate gate, Random random) {
+      RepeatedLinks links,
+      Supplier<List<String>> nodes,
+      TargetNodes targets,
+      Gate gate,
+      Random random) {
     this.links = links;
     this.nodes = nodes;
     this.targets = targets;

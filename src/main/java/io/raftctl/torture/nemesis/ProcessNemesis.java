@@ -48,29 +48,17 @@ public final class ProcessNemesis implements Nemesis {
     this.gate = gate;
     this.random = random;
     this.targets = new TargetNodes(cluster::ids, cluster::observe, random);
-    this.links = new LinkNemesis(new ProcessLinks(cluster), cluster::ids, targets, gate, random);
+    this.links =
+        new LinkNemesis(
+            new RepeatedLinks(cluster.links(), Repeater.USUAL),
+            cluster::ids,
+            targets,
+            gate,
+            random);
     this.machines =
         new MachineNemesis(
             id -> node(id).machine(), endpoints, prefix + "filler", targets, gate, random);
     this.disks = new DiskNemesis(cluster, targets, gate, random);
-  }
-
-  /// The links of a local cluster.
-  private record ProcessLinks(LocalCluster cluster) implements Links {
-    @Override
-    public void cut(List<String> from, List<String> to) throws ClusterException {
-      Repeater.USUAL.send(() -> cluster.links().cut(from, to));
-    }
-
-    @Override
-    public void heal() throws ClusterException {
-      Repeater.USUAL.send(cluster.links()::heal);
-    }
-
-    @Override
-    public long dropped() {
-      return cluster.links().dropped();
-    }
   }
 
   @Override

@@ -34,7 +34,7 @@ public final class RemoteNemesis implements Nemesis {
   /// @param prefix of the keys that it may write
   public RemoteNemesis(
       Targets targets,
-      RemoteLinks links,
+      RepeatedLinks links,
       Endpoints endpoints,
       String prefix,
       Gate gate,

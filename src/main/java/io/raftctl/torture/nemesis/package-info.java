@@ -3,10 +3,10 @@
 /// ```
 /// ProcessNemesis         nodes of a local cluster: kill, pause, restart, replace
 ///   ├─> DiskNemesis      failed syncs, flipped bits
-///   ├─> LinkNemesis      blocked links, by ProcessLinks
+///   ├─> LinkNemesis      blocked links, by RepeatedLinks
 ///   └─> MachineNemesis   slow and full disks, wrong clocks
 /// RemoteNemesis          nodes elsewhere
-///   ├─> LinkNemesis      blocked links, by RemoteLinks
+///   ├─> LinkNemesis      blocked links, by RepeatedLinks
 ///   └─> MachineNemesis   slow and full disks, wrong clocks
 /// ```
 ///

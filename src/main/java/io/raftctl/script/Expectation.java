@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.client.ClusterException;
 import java.util.List;
@@ -12,7 +12,7 @@ sealed interface Expectation {
   record Exit(int code) implements Expectation {}
 
   /// The output of the line contains the text, or does not contain it.
-  record Text(String text, boolean there) implements Expectation {}
+  record Text(String text, boolean present) implements Expectation {}
 
   String WORD = "expect";
 
@@ -40,11 +40,11 @@ sealed interface Expectation {
           code == exitCode
               ? ""
               : "'%s' ended with exit code %d, not %d".formatted(line, exitCode, code);
-      case Text(String text, boolean there) ->
-          plain(written).contains(text) == there
+      case Text(String text, boolean present) ->
+          plain(written).contains(text) == present
               ? ""
               : "the output of '%s' %s '%s'"
-                  .formatted(line, there ? "does not contain" : "contains", text);
+                  .formatted(line, present ? "does not contain" : "contains", text);
     };
   }
 

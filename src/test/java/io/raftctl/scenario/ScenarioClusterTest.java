@@ -1,10 +1,12 @@
 package io.raftctl.scenario;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Problem;
+import io.raftctl.script.Interpreter;
 import io.raftctl.simulation.observers.RunObservers;
-import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +14,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SimulatedRunnerTest {
+class ScenarioClusterTest {
   private final List<String> reports = new ArrayList<>();
-  private final SimulatedRunner runner =
-      new SimulatedRunner(
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final Interpreter runner =
+      new Interpreter(
+          new ScenarioCluster(RunObservers.none()),
           failure -> {
             Problem problem = failure.problem();
             reports.add(problem.message() + "; " + problem.hint());
             return 2;
           },
-          new PrintStream(OutputStream.nullOutputStream()),
-          RunObservers.none());
+          new PrintStream(out, true, UTF_8));
 
   @ParameterizedTest
   @CsvSource(
@@ -41,6 +44,20 @@ class SimulatedRunnerTest {
   void wrongLineIsExplained(String line, String message) {
     assertThat(runner.run(line).exitCode()).isEqualTo(2);
     assertThat(reports).containsExactly(message);
+  }
+
+  @Test
+  void helpListsTheVerbsOfASimulatedCluster() {
+    runner.run("help");
+    assertThat(out.toString(UTF_8))
+        .containsSubsequence("kill NODE…", "put KEY VALUE", "rot NODE INDEX")
+        .doesNotContain("save FILE");
+    for (String verb : runner.names()) {
+      out.reset();
+      runner.run("help " + verb);
+      assertThat(out.toString(UTF_8)).startsWith(verb).contains("\n  ");
+    }
+    assertThat(runner.run("nodes 5").exitCode()).as("help starts no node").isZero();
   }
 
   @Test

@@ -1,9 +1,9 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.client.ClusterException;
 import java.util.List;
 
-/// The commands of the command line. The package `cli` implements this interface, because `repl`
+/// The commands of the command line. The package `cli` implements this interface, because `script`
 /// never imports `cli`.
 public interface CommandLine {
   /// The names of the commands that are useful at the prompt.
@@ -30,12 +30,6 @@ public interface CommandLine {
   /// @param endpoints the nodes to ask if the arguments name none, the leader first
   /// @param slow the factor by which the cluster is slower than usual
   int run(List<String> words, List<String> endpoints, int slow);
-
-  /// A word in the form of the store's commands and replies: in quotes if necessary.
-  String quoted(String word);
-
-  /// The reverse of `quoted`.
-  String unquoted(String quoted);
 
   /// Reports a failure to the user as all commands do, and returns its exit code.
   int report(ClusterException failure);

@@ -1,9 +1,9 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.repl.LineRunner.Result;
+import io.raftctl.script.Interpreter.Result;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -135,7 +135,8 @@ class ScriptRunnerTest {
             },
             new PrintStream(written, true, UTF_8),
             new PrintStream(err, true, UTF_8),
-            transcript);
+            transcript,
+            _ -> {});
     assertThat(prompt.enter("repeat 3 put k{}")).isFalse();
     assertThat(Thread.interrupted()).isTrue();
     assertThat(lines).containsExactly("put k1");
@@ -176,7 +177,8 @@ class ScriptRunnerTest {
         this::runLine,
         new PrintStream(written, true, UTF_8),
         new PrintStream(err, true, UTF_8),
-        transcript);
+        transcript,
+        _ -> {});
   }
 
   private Result runLine(String line) {

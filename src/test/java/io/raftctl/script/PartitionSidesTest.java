@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

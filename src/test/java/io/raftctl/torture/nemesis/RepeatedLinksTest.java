@@ -7,6 +7,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
+import io.raftctl.cluster.ClusterLinks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Each link is unblocked at the node that blocked it, and no other link is.
-class RemoteLinksTest {
+class RepeatedLinksTest {
   private static final Reply DONE = new Reply.Json(200, "{\"blocked\":false,\"blockedLinks\":[]}");
 
   private final TreeMap<String, ScriptedNode> nodes = new TreeMap<>();
@@ -30,14 +31,14 @@ class RemoteLinksTest {
     }
   }
 
-  private RemoteLinks links() {
+  private RepeatedLinks links() {
     return links(Duration.ofSeconds(20));
   }
 
-  private RemoteLinks links(Duration timeout) {
+  private RepeatedLinks links(Duration timeout) {
     TreeMap<String, String> addresses = new TreeMap<>();
     nodes.forEach((id, node) -> addresses.put(id, node.endpoint().toString()));
-    return new RemoteLinks(addresses, timeout);
+    return new RepeatedLinks(new ClusterLinks(addresses), new Repeater(timeout));
   }
 
   private void node(String id, Function<Request, Reply> script) throws IOException {
@@ -55,7 +56,7 @@ class RemoteLinksTest {
   void sendingNodesBlockAndUnblockTheirLinks() throws Exception {
     node("1", _ -> DONE);
     node("2", _ -> DONE);
-    RemoteLinks links = links();
+    RepeatedLinks links = links();
 
     links.cut(List.of("1"), List.of("2"));
     links.cut(List.of("2"), List.of("1"));
@@ -71,11 +72,12 @@ class RemoteLinksTest {
   void linkIsUnblockedIfTheOutcomeIsUnknown() throws Exception {
     node("1", it -> it.target().endsWith("/block") ? new Reply.Close() : DONE);
     node("2", _ -> DONE);
-    RemoteLinks links = links(Duration.ZERO);
+    RepeatedLinks links = links(Duration.ZERO);
 
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> links.cut(List.of("1", "2"), List.of("3")))
-        .withMessageStartingWith("cannot block the links [1>3]: node 1: ");
+        .withMessageStartingWith(
+            "cannot block the links [1>3]: the links of node 1 may have changed: ");
     links.heal();
 
     assertThat(requests("1")).endsWith("POST /v1/block 1>3", "POST /v1/unblock 1>3");
@@ -86,7 +88,7 @@ class RemoteLinksTest {
   void requestIsRepeatedUntilItIsAnswered() throws Exception {
     AtomicInteger tries = new AtomicInteger();
     node("1", _ -> tries.incrementAndGet() % 3 == 0 ? DONE : new Reply.Close());
-    RemoteLinks links = links();
+    RepeatedLinks links = links();
 
     links.cut(List.of("1"), List.of("2"));
     assertThat(tries).hasValue(3);
@@ -100,7 +102,7 @@ class RemoteLinksTest {
   void failedUnblockIsReportedAndRepeated() throws Exception {
     AtomicBoolean silent = new AtomicBoolean();
     node("1", _ -> silent.get() ? new Reply.Close() : DONE);
-    RemoteLinks links = links(Duration.ZERO);
+    RepeatedLinks links = links(Duration.ZERO);
     links.cut(List.of("1"), List.of("2", "3"));
     silent.set(true);
     assertThatExceptionOfType(ClusterException.class)
@@ -122,7 +124,7 @@ class RemoteLinksTest {
                 ? new Reply.Json(200, "{\"id\":\"1\",\"role\":\"leader\",\"droppedByFault\":7}")
                 : new Reply.Close());
     node("2", _ -> new Reply.Json(200, "{\"id\":\"2\",\"role\":\"\",\"droppedByFault\":5}"));
-    RemoteLinks links = links();
+    RepeatedLinks links = links();
 
     assertThat(links.dropped()).isEqualTo(12);
     assertThat(links.dropped()).isEqualTo(12);

@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.client.ClusterException;
 import java.io.BufferedReader;
@@ -22,7 +22,19 @@ import org.jspecify.annotations.Nullable;
 /// ([Expectation]). A line may therefore fail if the next line expects it. Its error message then
 /// goes to standard output, so that standard error is empty if everything is as expected.
 public final class ScriptRunner {
-  public static final String REPEAT = "repeat";
+  private static final String REPEAT = "repeat";
+
+  /// The help for the lines that this class runs itself. The interpreter gets invalid ones only.
+  static final List<Verb> VERBS =
+      List.of(
+          Verb.Kind.OTHER.verb(
+              "repeat N LINE",
+              "Run the line N times, with 1 to N in place of {}",
+              ScriptRunner::refuseRepeat),
+          Verb.Kind.OTHER.verb(
+              "expect TEXT|exit N",
+              "Check the output or the exit code of the last line",
+              line -> line.require(false)));
 
   private static final Pattern REPEATED =
       Pattern.compile("\\s*" + REPEAT + "\\s+([0-9]{1,6})\\s+(.+)");
@@ -35,47 +47,24 @@ public final class ScriptRunner {
   /// The time for which a failed line waits for an `expect exit N`.
   private static final int EXPECTATION_SECONDS_MAX = 1;
 
-  private final Function<String, LineRunner.Result> runner;
+  private final Function<String, Interpreter.Result> runner;
   private final PrintStream out;
   private final PrintStream err;
   private final Transcript transcript;
   private final Consumer<String> comments;
   private String name = "";
 
-  /// The last line that ran, and its result.
   private @Nullable Ran last;
 
-  private static final class Ran {
-    final int number;
-    final String line;
-    final int exitCode;
-    final String written;
-    boolean exitExpected;
-
-    Ran(int number, String line, int exitCode, String written) {
-      this.number = number;
-      this.line = line.strip();
-      this.exitCode = exitCode;
-      this.written = written;
-    }
-
-    boolean failed() {
-      return exitCode != 0 && !exitExpected;
-    }
-  }
+  /// A line that has run, and its result.
+  ///
+  /// @param failed whether its exit code is neither 0 nor expected
+  private record Ran(int number, String line, int exitCode, String written, boolean failed) {}
 
   /// @param transcript keeps the output of `runner`, and may delay its errors
-  public ScriptRunner(
-      Function<String, LineRunner.Result> runner,
-      PrintStream out,
-      PrintStream err,
-      Transcript transcript) {
-    this(runner, out, err, transcript, _ -> {});
-  }
-
   /// @param comments gets each line without a command, when the lines before it have run
   public ScriptRunner(
-      Function<String, LineRunner.Result> runner,
+      Function<String, Interpreter.Result> runner,
       PrintStream out,
       PrintStream err,
       Transcript transcript,
@@ -129,7 +118,7 @@ public final class ScriptRunner {
       if (last != null && last.failed()) {
         break;
       }
-      LineRunner.Result result = runLine(number, line);
+      Interpreter.Result result = runLine(number, line);
       // If the next line is not there yet, an error is printed at once.
       if (result.exitCode() == 0 || !lines.ready()) {
         transcript.release(err);
@@ -164,7 +153,7 @@ public final class ScriptRunner {
   /// Runs a line of an interactive session, which goes on after a failure.
   ///
   /// @return whether the session ends
-  boolean enter(String line) {
+  public boolean enter(String line) {
     List<String> words = words(line);
     if (words.isEmpty()) {
       return false;
@@ -179,19 +168,18 @@ public final class ScriptRunner {
     return false;
   }
 
-  private LineRunner.Result runLine(int number, String line) {
-    LineRunner.Result result = runAsOften(line);
-    last = new Ran(number, line, result.exitCode(), transcript.take());
+  private Interpreter.Result runLine(int number, String line) {
+    Interpreter.Result result = runAsOften(line);
+    int code = result.exitCode();
+    last = new Ran(number, line.strip(), code, transcript.take(), code != 0);
     return result;
   }
 
-  /// The error for a `repeat` without a number or a line, or with a line that cannot be repeated.
-  /// The runner gets such a line unchanged.
-  ///
-  /// @param arguments the words after `repeat`
-  public static ClusterException invalidRepeat(List<String> arguments) {
+  /// Refuses a `repeat` without a number or a line, or with a line that cannot be repeated.
+  private static void refuseRepeat(Line line) throws ClusterException {
+    List<String> arguments = line.words();
     boolean cannotRun = arguments.size() > 1 && OWN.contains(arguments.get(1));
-    return ClusterException.usage(
+    throw ClusterException.usage(
         cannotRun
             ? "'repeat' cannot run '" + arguments.get(1) + "'"
             : "usage: repeat N LINE, with N up to 999999",
@@ -200,12 +188,12 @@ public final class ScriptRunner {
 
   /// `repeat 30 put k{} v` runs `put k1 v` to `put k30 v`, until one of them fails or this thread
   /// is interrupted.
-  private LineRunner.Result runAsOften(String line) {
+  private Interpreter.Result runAsOften(String line) {
     Matcher repeated = REPEATED.matcher(line);
     if (!repeated.matches() || isOwn(repeated.group(2))) {
       return runner.apply(line);
     }
-    LineRunner.Result result = new LineRunner.Result(0, false);
+    Interpreter.Result result = Interpreter.Result.DONE;
     int times = Integer.parseInt(repeated.group(1));
     for (int i = 1; i <= times && result.exitCode() == 0 && !result.ends(); i++) {
       if (Thread.currentThread().isInterrupted()) {
@@ -239,7 +227,7 @@ public final class ScriptRunner {
       Expectation expected = Expectation.of(words);
       String complaint = expected.complaint(last.line, last.exitCode, last.written);
       if (complaint.isEmpty() && expected instanceof Expectation.Exit) {
-        last.exitExpected = true;
+        last = new Ran(last.number, last.line, last.exitCode, last.written, false);
         transcript.release(out);
       }
       return complaint;
@@ -253,13 +241,8 @@ public final class ScriptRunner {
       return 0;
     }
     transcript.release(err);
-    err.println(
-        "raftctl: "
-            + place(last.number)
-            + " ended with exit code "
-            + last.exitCode
-            + ": "
-            + last.line);
+    err.printf(
+        "raftctl: %s ended with exit code %s: %s%n", place(last.number), last.exitCode, last.line);
     return last.exitCode;
   }
 

@@ -1,20 +1,20 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.client.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The sides of a partition, as in `partition 1 2 | 3`.
-public final class PartitionSides {
+final class PartitionSides {
   private PartitionSides() {}
 
   /// Resolves a word to the ids of nodes.
-  public interface Resolver {
+  interface Resolver {
     List<String> ids(String word) throws ClusterException;
   }
 
   /// The sides that the words name. All nodes that are not named form another side.
-  public static List<List<String>> of(List<String> words, List<String> allIds, Resolver resolver)
+  static List<List<String>> of(List<String> words, List<String> allIds, Resolver resolver)
       throws ClusterException {
     List<List<String>> groups = new ArrayList<>();
     groups.add(new ArrayList<>());
@@ -42,7 +42,7 @@ public final class PartitionSides {
     return groups;
   }
 
-  public static String describe(List<List<String>> groups) {
+  static String describe(List<List<String>> groups) {
     return String.join(" | ", groups.stream().map(group -> String.join(" ", group)).toList());
   }
 

@@ -1,10 +1,10 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.client.ClusterException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The page of the session's cluster. The package `cli` implements this interface, because `repl`
+/// The page of the session's cluster. The package `cli` implements this interface, because `script`
 /// contains no code for HTTP or HTML.
 public interface ClusterPages {
   /// Opens the live page in a browser, and returns a line for the user.

@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Records the commands that it gets, and runs none of them.
-final class RecordedCommandLine implements CommandLine {
+public final class RecordedCommandLine implements CommandLine {
   final List<String> runs = new ArrayList<>();
   final List<String> reports = new ArrayList<>();
   int exitCode;
@@ -35,16 +35,6 @@ final class RecordedCommandLine implements CommandLine {
   public int run(List<String> words, List<String> endpoints, int slow) {
     runs.add(String.join(" ", words));
     return exitCode;
-  }
-
-  @Override
-  public String quoted(String word) {
-    return word;
-  }
-
-  @Override
-  public String unquoted(String quoted) {
-    return quoted;
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +10,7 @@ import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ShellNode;
-import io.raftctl.repl.LineRunner.Result;
+import io.raftctl.script.Interpreter.Result;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Slow
-class LineRunnerTest {
+class ProcessClusterTest {
   @TempDir private Path folder;
   private final RecordedCommandLine commandLine = new RecordedCommandLine();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -45,7 +45,7 @@ class LineRunnerTest {
         }
       };
   private LocalCluster cluster;
-  private LineRunner runner;
+  private Interpreter runner;
 
   @BeforeEach
   void start() throws Exception {
@@ -65,8 +65,11 @@ class LineRunnerTest {
     return LocalCluster.start(plan, new ClusterRegistry(folder.resolve("state")), program);
   }
 
-  private LineRunner runner(LocalCluster of) {
-    return new LineRunner(of, commandLine, pages, new PrintStream(out, false, UTF_8));
+  private Interpreter runner(LocalCluster of) {
+    return new Interpreter(
+        new ProcessCluster(of, commandLine, pages),
+        commandLine::report,
+        new PrintStream(out, false, UTF_8));
   }
 
   @AfterEach
@@ -102,7 +105,7 @@ class LineRunnerTest {
 
   @Test
   void severalNodesAreRefusedWhereOneIsNeeded() {
-    for (String line : List.of("at all get k", "wait leads all 50ms", "cut 1 > all")) {
+    for (String line : List.of("at all get k", "wait leads all 50ms", "wait log all 1 50ms")) {
       assertThat(runner.run(line).exitCode()).as(line).isEqualTo(2);
     }
     assertThat(commandLine.reports)
@@ -217,7 +220,7 @@ class LineRunnerTest {
   void killsANodeThatAnotherSessionHasStarted() throws Exception {
     cluster.detach();
     LocalCluster other = attach();
-    LineRunner lines = runner(attach());
+    Interpreter lines = runner(attach());
     try {
       lines.run("kill 2");
       NodeProcess node = other.node("2").orElseThrow();
@@ -234,7 +237,7 @@ class LineRunnerTest {
   void resumesANodeThatAnotherSessionHasPaused() throws Exception {
     cluster.detach();
     LocalCluster other = attach();
-    LineRunner lines = runner(attach());
+    Interpreter lines = runner(attach());
     try {
       runner(other).run("pause 2");
       lines.run("pause 2");
@@ -266,8 +269,8 @@ class LineRunnerTest {
             "node 1 is already running; ",
             "there is no node '9'; the nodes are 1, 2, 3",
             "usage: kill NODE…; NODE is an id, leader or follower, and NODE… may be all",
-            "usage: wait leader|leads NODE|converged [TIME]; NODE is an id, leader or follower,"
-                + " and NODE… may be all",
+            "usage: wait leader|leads NODE|log NODE INDEX|converged [TIME]; NODE is an id, leader"
+                + " or follower, and NODE… may be all",
             "'soon' is not a time; write it like 500ms, 5s or 2m");
   }
 
@@ -292,6 +295,28 @@ class LineRunnerTest {
         .containsExactly(
             "a clock can jump by a day at most, not by 1500m;"
                 + " repeat the command for a longer time");
+  }
+
+  /// Paused nodes change their links later, so these nodes need not answer.
+  @Test
+  void cutsLinksBetweenGroups() {
+    runner.run("pause all");
+    out.reset();
+    for (String line : List.of("cut 1 2", "cut 1 > 2 3", "cut 1 2 | 3", "cut 1 > all")) {
+      runner.run(line);
+    }
+    assertThat(out.toString(UTF_8)).isEqualTo("cut 1 2\ncut 1 > 2 3\ncut 1 2 | 3\n");
+    assertThat(commandLine.reports)
+        .containsExactly("a node cannot be cut off from itself; name two different nodes");
+  }
+
+  @Test
+  void pauseWithATimeNeedsASimulatedCluster() {
+    assertThat(runner.run("pause 1 5s").exitCode()).isEqualTo(2);
+    assertThat(commandLine.reports)
+        .containsExactly(
+            "'pause' with a time works on simulated clusters only; see 'raftctl scenario'");
+    assertThat(cluster.running()).containsExactly("1", "2", "3");
   }
 
   @Test
@@ -328,7 +353,7 @@ class LineRunnerTest {
 
   @Test
   void helpExplainsEachCommandOfThePrompt() {
-    for (String verb : runner.verbs()) {
+    for (String verb : runner.names()) {
       assertThat(runner.run("help " + verb).exitCode()).as(verb).isZero();
     }
     assertThat(commandLine.reports).isEmpty();

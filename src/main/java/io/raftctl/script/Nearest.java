@@ -1,4 +1,4 @@
-package io.raftctl.repl;
+package io.raftctl.script;
 
 import java.util.Collection;
 import java.util.Comparator;
