@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
@@ -270,7 +271,7 @@ public final class ScriptedWorld {
     NodeId leader = raft.leader();
     return new NodeReport(
         node.id().value(),
-        raft.role(),
+        Role.of(raft.role()),
         raft.term(),
         leader == null ? null : leader.value(),
         raft.commitIndex(),

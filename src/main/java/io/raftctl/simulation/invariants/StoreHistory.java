@@ -7,6 +7,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.CommandText;
+import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
@@ -81,7 +82,7 @@ public final class StoreHistory {
       if (!reply.equals(expected) && !mayBeCompacted) {
         throw new Violation(
             "store: the reply to '%s' at %d is %s instead of %s"
-                .formatted(RequestFormat.describe(bytes), repeated, text(reply), text(expected)));
+                .formatted(ReadableText.command(bytes), repeated, text(reply), text(expected)));
       }
     } else if (reply.ok()) {
       runText(CommandText.split(new String(bytes, StandardCharsets.UTF_8)), reply);

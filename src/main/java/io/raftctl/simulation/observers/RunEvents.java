@@ -9,6 +9,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.store.ReadableText;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -141,7 +142,8 @@ public class RunEvents {
       return; // The text of a reply can be long.
     }
     switch (answer) {
-      case Answer.Done done -> answered(nowMicros, call, Conclusion.DONE, done.reply().text());
+      case Answer.Done done ->
+          answered(nowMicros, call, Conclusion.DONE, ReadableText.reply(done.reply()).text());
       case Answer.Denied _ -> answered(nowMicros, call, Conclusion.DENIED, null);
       case Answer.NotApplied _ -> answered(nowMicros, call, Conclusion.NOT_APPLIED, null);
       case Answer.Known _, Answer.Indeterminate _ ->
