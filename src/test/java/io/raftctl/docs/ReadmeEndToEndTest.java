@@ -23,7 +23,7 @@ class ReadmeEndToEndTest {
 
   @AfterEach
   void stopClusters() throws Exception {
-    ConsoleText.end(folder, List.of("demo", "safe", "grow"));
+    ConsoleText.end(folder, List.of("demo", "safe"));
   }
 
   @Test
