@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// each reader needs its own instance, and must read all objects that this instance creates.
 public final class EventJson {
   /// The state of each node in the objects so far.
-  private final TreeMap<NodeId, NodeState> sent = new TreeMap<>();
+  private final TreeMap<NodeId, JsonObject> sent = new TreeMap<>();
 
   public JsonObject of(Event event) {
     JsonObject json = new JsonObject();
@@ -33,37 +33,43 @@ public final class EventJson {
       sent.remove(event.node()); // The next state has all fields.
     }
     if (event.node() != null && event.now() != null) {
-      json.put("now", difference(sent.put(event.node(), event.now()), event.now()));
+      JsonObject now = state(event.now());
+      json.put("now", difference(sent.put(event.node(), now), now));
     }
     return json;
   }
 
   /// The fields that have changed, or all fields if there is no earlier state.
-  private static JsonObject difference(@Nullable NodeState before, NodeState now) {
-    Difference changed = new Difference(before == null);
-    NodeState old = before == null ? now : before;
-    changed.put("up", old.up(), now.up());
-    changed.put("paused", old.paused(), now.paused());
-    changed.put("role", old.role(), now.role());
-    changed.put("term", old.term(), now.term());
-    changed.put("leader", value(old.leader()), value(now.leader()));
-    changed.put("vote", value(old.vote()), value(now.vote()));
-    changed.putIds("votes", old.votes(), now.votes());
-    changed.put("due", old.timeout().dueMicros(), now.timeout().dueMicros());
-    changed.put("wait", old.timeout().wholeMicros(), now.timeout().wholeMicros());
-    if (changed.all || !old.log().equals(now.log())) {
-      changed.json.put("log", runs(now.log()));
+  private static JsonObject difference(@Nullable JsonObject before, JsonObject now) {
+    JsonObject changed = new JsonObject(now);
+    if (before != null) {
+      changed.keySet().removeIf(field -> Objects.equals(before.get(field), now.get(field)));
     }
-    changed.put("last", old.last(), now.last());
-    changed.put("commit", old.commit(), now.commit());
-    changed.put("applied", old.applied(), now.applied());
-    changed.put("snapshot", old.snapshot(), now.snapshot());
-    changed.put("unrecorded", old.unrecorded(), now.unrecorded());
-    changed.put("obstacle", word(old.obstacle()), word(now.obstacle()));
-    changed.putIds("voters", old.voters(), now.voters());
-    changed.putIds("cut", old.cut(), now.cut());
-    changed.putIds("ignored", old.ignored(), now.ignored());
-    return changed.json;
+    return changed;
+  }
+
+  private static JsonObject state(NodeState now) {
+    JsonObject json = new JsonObject();
+    json.put("up", now.up());
+    json.put("paused", now.paused());
+    json.put("role", now.role());
+    json.put("term", now.term());
+    json.put("leader", value(now.leader()));
+    json.put("vote", value(now.vote()));
+    json.put("votes", ids(now.votes()));
+    json.put("due", now.timeout().dueMicros());
+    json.put("wait", now.timeout().wholeMicros());
+    json.put("log", runs(now.log()));
+    json.put("last", now.last());
+    json.put("commit", now.commit());
+    json.put("applied", now.applied());
+    json.put("snapshot", now.snapshot());
+    json.put("unrecorded", now.unrecorded());
+    json.put("obstacle", word(now.obstacle()));
+    json.put("voters", ids(now.voters()));
+    json.put("cut", ids(now.cut()));
+    json.put("ignored", ids(now.ignored()));
+    return json;
   }
 
   private static @Nullable String value(@Nullable NodeId node) {
@@ -86,27 +92,6 @@ public final class EventJson {
 
   private static JsonArray ids(Collection<NodeId> nodes) {
     return new JsonArray(nodes.stream().map(NodeId::value).toList());
-  }
-
-  private static final class Difference {
-    final JsonObject json = new JsonObject();
-    final boolean all;
-
-    Difference(boolean all) {
-      this.all = all;
-    }
-
-    void put(String field, @Nullable Object before, @Nullable Object now) {
-      if (all || !Objects.equals(before, now)) {
-        json.put(field, now);
-      }
-    }
-
-    void putIds(String field, List<NodeId> before, List<NodeId> now) {
-      if (all || !before.equals(now)) {
-        json.put(field, ids(now));
-      }
-    }
   }
 
   private static void put(JsonObject json, Occurrence what) {

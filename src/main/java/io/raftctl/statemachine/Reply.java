@@ -1,7 +1,5 @@
 package io.raftctl.statemachine;
 
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /// The answer to a read may be as long as the state is large. Such a reply refers to an immutable
 /// [StateMachine.State], and creates its text piece by piece, on any thread and as often as needed.
 public final class Reply {
-  private static final int PIECE_CHARS = 16 << 10;
-
   private final boolean ok;
   private final Content content;
 
@@ -98,7 +94,7 @@ public final class Reply {
 
   /// The text in pieces. No piece ends within a character.
   public Iterable<String> pieces() {
-    return content instanceof LateText(Iterable<String> pieces) ? pieces : () -> new Pieces(text());
+    return content instanceof LateText(Iterable<String> pieces) ? pieces : () -> Pieces.of(text());
   }
 
   @Override
@@ -114,32 +110,5 @@ public final class Reply {
   @Override
   public String toString() {
     return (ok ? "ok: " : "no: ") + (content instanceof Typed result ? result : text());
-  }
-
-  /// Splits an existing text.
-  private static final class Pieces implements Iterator<String> {
-    private final String text;
-    private int at;
-
-    Pieces(String text) {
-      this.text = text;
-    }
-
-    @Override
-    public boolean hasNext() {
-      return at < text.length();
-    }
-
-    @Override
-    public String next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
-      int end = Math.min(text.length(), at + PIECE_CHARS);
-      end += end < text.length() && Character.isHighSurrogate(text.charAt(end - 1)) ? 1 : 0;
-      String piece = text.substring(at, end);
-      at = end;
-      return piece;
-    }
   }
 }

@@ -2,16 +2,14 @@ package io.raftctl.store;
 
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
-import io.raftctl.store.StoreCommand.Cas;
-import io.raftctl.store.StoreCommand.Del;
-import io.raftctl.store.StoreCommand.Get;
 import io.raftctl.store.StoreCommand.Incr;
 import io.raftctl.store.StoreCommand.Keys;
 import io.raftctl.store.StoreCommand.NotUnderstood;
-import io.raftctl.store.StoreCommand.Put;
+import io.raftctl.store.StoreCommand.Operation;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpaceFormat;
 import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.LongDeletion;
 import io.raftctl.store.keyspace.Request;
@@ -114,10 +112,7 @@ public final class KeyValueStore implements StoreMachine {
       return run(command);
     }
     return switch (StoreCommand.parse(command)) {
-      case Put put -> put(put);
-      case Get get -> get(get);
-      case Del del -> del(del);
-      case Cas cas -> cas(cas);
+      case Operation(Request.Operation request) -> textReply(runText(request));
       case Incr incr -> incr(incr);
       case Keys keys -> Reply.ok(String.join("", keys(keys.prefix())));
       case NotUnderstood no -> notUnderstood(no.why());
@@ -194,9 +189,9 @@ public final class KeyValueStore implements StoreMachine {
   @Override
   public Reply query(byte[] command) {
     return switch (StoreCommand.parse(command)) {
-      case Get get -> read(get);
+      case Operation(Request.Range get) -> read(get.keys().start());
       case Keys keys -> Reply.madeLater(keys(keys.prefix()));
-      case Put _, Del _, Cas _, Incr _ ->
+      case Operation _, Incr _ ->
           notUnderstood("this command writes, and a query only reads; submit it");
       case NotUnderstood no -> notUnderstood(no.why());
     };
@@ -213,7 +208,7 @@ public final class KeyValueStore implements StoreMachine {
   private boolean isTooLong(Keys keys) {
     // Each key has a character at least, and a line break. So the text of millions of keys need not
     // be made.
-    int count = space.pairs(KeyRange.prefix(Bytes.of(keys.prefix()))).size();
+    int count = space.pairs(KeyRange.prefix(keys.prefix())).size();
     if (count > COMMITTED_KEYS_CHARS_MAX / 2) {
       return true;
     }
@@ -231,104 +226,93 @@ public final class KeyValueStore implements StoreMachine {
   /// it before it enters the log.
   public boolean usesTooManyKeys(byte[] command) {
     KeySpace now = space;
-    if (!RequestFormat.isRequest(command) || !now.hasRevisions()) {
-      return false;
-    }
-    try {
-      return now.keysAtOnce(RequestFormat.decode(command)) > KeySpace.KEYS_AT_ONCE_MAX;
-    } catch (IOException e) {
-      return false; // The command will fail in the same way.
-    }
+    return RequestFormat.isRequest(command)
+        && now.hasRevisions()
+        && requestOf(command) instanceof Request request
+        && now.keysAtOnce(request) > KeySpace.KEYS_AT_ONCE_MAX;
   }
 
-  /// Whether a command uses only keys that begin with a prefix. A command that is not understood
-  /// uses no keys.
+  /// Whether a command uses only keys that begin with a prefix.
   public static boolean usesOnly(String prefix, byte[] command) {
-    if (RequestFormat.isRequest(command)) {
-      return RequestFormat.usesOnly(Bytes.of(prefix), command);
+    Request request = requestOf(command);
+    return request == null || request.usesOnly(Bytes.of(prefix));
+  }
+
+  /// The request that uses the same keys as a command, typed or text. Null if the command is not
+  /// understood, and so uses no keys.
+  public static @Nullable Request requestOf(byte[] command) {
+    try {
+      return RequestFormat.isRequest(command)
+          ? RequestFormat.decode(command)
+          : switch (StoreCommand.parse(command)) {
+            case Operation operation -> operation.request();
+            case Incr incr -> Request.Put.of(incr.key(), Bytes.EMPTY);
+            case Keys keys -> Request.Range.of(KeyRange.prefix(keys.prefix()));
+            case NotUnderstood _ -> null;
+          };
+    } catch (IOException e) {
+      return null;
     }
-    return switch (StoreCommand.parse(command)) {
-      case Put put -> put.key().startsWith(prefix);
-      case Get get -> get.key().startsWith(prefix);
-      case Del del -> del.key().startsWith(prefix);
-      case Cas cas -> cas.key().startsWith(prefix);
-      case Incr incr -> incr.key().startsWith(prefix);
-      case Keys keys -> keys.prefix().startsWith(prefix);
-      case NotUnderstood _ -> true;
-    };
   }
 
   @Override
   public boolean frees(byte[] command) {
     return RequestFormat.isRequest(command)
         ? RequestFormat.frees(command)
-        : StoreCommand.parse(command) instanceof Del;
+        : requestOf(command) instanceof Request.DeleteRange;
   }
 
   @Override
   public State state() {
-    return new StoreState(space);
+    return space;
   }
 
   @Override
   public State read(InputStream written) throws IOException {
-    return StoreState.read(written);
+    return KeySpaceFormat.read(written);
   }
 
   @Override
   public void restore(State state) {
-    replace(((StoreState) state).space());
+    replace((KeySpace) state);
     prepared = null;
   }
 
-  private KeysReply keys(String prefix) {
-    return new KeysReply(new StoreState(space), prefix);
+  private Iterable<String> keys(Bytes prefix) {
+    return LongReplies.keys(space, prefix);
   }
 
-  private void set(String key, String value) {
-    replace(space.put(Bytes.of(key), Bytes.of(value)));
-  }
-
-  private Reply put(Put put) {
-    set(put.key(), put.value());
-    return OK;
-  }
-
-  private Reply del(Del del) {
-    Bytes key = Bytes.of(del.key());
-    if (space.get(key) == null) {
-      return NOT_FOUND;
+  private Result runText(Request.Operation request) {
+    KeySpace.Applied applied = space.applyText(request);
+    if (!applied.next().equals(space)) {
+      replace(applied.next());
     }
-    replace(space.delete(key));
-    return OK;
+    return applied.result();
   }
 
-  private Reply get(Get get) {
-    KeyValue pair = space.get(Bytes.of(get.key()));
-    return pair == null ? NOT_FOUND : Reply.ok(pair.value().text());
+  private static Reply textReply(Result result) {
+    return switch (result) {
+      case Result.Range get ->
+          get.pairs().isEmpty() ? NOT_FOUND : Reply.ok(get.pairs().getFirst().value().text());
+      case Result.DeleteRange del when del.deleted() == 0 -> NOT_FOUND;
+      case Result.Txn cas when !cas.succeeded() ->
+          Reply.no(textReply(cas.results().getFirst()).text());
+      default -> OK;
+    };
   }
 
-  private Reply read(Get get) {
-    KeyValue pair = space.get(Bytes.of(get.key()));
-    return pair != null && pair.value().length() > SHORT_VALUE_BYTES
-        ? Reply.madeLater(new ValueReply(pair.value()))
-        : get(get);
-  }
-
-  private Reply cas(Cas cas) {
-    KeyValue pair = space.get(Bytes.of(cas.key()));
+  private Reply read(Bytes key) {
+    KeyValue pair = space.get(key);
     if (pair == null) {
       return NOT_FOUND;
     }
-    if (!pair.value().equals(Bytes.of(cas.expected()))) {
-      return Reply.no(pair.value().text());
-    }
-    set(cas.key(), cas.value());
-    return OK;
+    return pair.value().length() > SHORT_VALUE_BYTES
+        ? Reply.madeLater(LongReplies.value(pair.value()))
+        : Reply.ok(pair.value().text());
   }
 
   private Reply incr(Incr incr) {
-    KeyValue pair = space.get(Bytes.of(incr.key()));
+    KeyValue pair = space.get(incr.key());
     String value = pair == null ? "0" : pair.value().text();
     Long number = StoreCommand.number(value);
     if (number == null) {
@@ -336,7 +320,7 @@ public final class KeyValueStore implements StoreMachine {
     }
     try {
       String sum = Long.toString(Math.addExact(number, incr.by()));
-      set(incr.key(), sum);
+      var _ = runText(Request.Put.of(incr.key(), Bytes.of(sum)));
       return Reply.ok(sum);
     } catch (ArithmeticException e) {
       return Reply.no("too large: " + number + " and " + incr.by() + " need more than 64 bits");

@@ -1,25 +1,22 @@
 package io.raftctl.store;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A command of the store.
+/// A text command of the store, translated to a typed request as far as one can express it.
 sealed interface StoreCommand {
-  record Put(String key, String value) implements StoreCommand {}
+  /// `put`, `get`, `del` or `cas`.
+  record Operation(Request.Operation request) implements StoreCommand {}
 
-  record Get(String key) implements StoreCommand {}
+  /// A put whose value depends on the old one.
+  record Incr(Bytes key, long by) implements StoreCommand {}
 
-  record Del(String key) implements StoreCommand {}
-
-  record Cas(String key, String expected, String value) implements StoreCommand {}
-
-  record Incr(String key, long by) implements StoreCommand {}
-
-  record Keys(String prefix) implements StoreCommand {}
+  /// A range in the order of release 0.1.0.
+  record Keys(Bytes prefix) implements StoreCommand {}
 
   /// Any other bytes. They are a legal command of the log, with an error as the reply.
   ///
@@ -31,23 +28,15 @@ sealed interface StoreCommand {
 
   /// Never throws: invalid bytes give [NotUnderstood].
   static StoreCommand parse(byte[] command) {
+    // Decodes strictly: two different commands must not be read as the same.
+    String text = Bytes.wrap(command).exactText();
     try {
-      return parse(new CommandText(text(command)));
-    } catch (CharacterCodingException e) {
-      return new NotUnderstood("the command is not UTF-8");
+      return text == null
+          ? new NotUnderstood("the command is not UTF-8")
+          : parse(new CommandText(text));
     } catch (IllegalArgumentException e) {
       return new NotUnderstood(String.valueOf(e.getMessage()));
     }
-  }
-
-  /// Decodes strictly: two different commands must not be read as the same.
-  private static String text(byte[] command) throws CharacterCodingException {
-    String text = new String(command, StandardCharsets.UTF_8);
-    // Invalid bytes become this character. The strict decoder is slow, so it looks only at texts
-    // that contain it.
-    return text.indexOf('\uFFFD') < 0
-        ? text
-        : StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(command)).toString();
   }
 
   /// A quick check that excludes most other commands: only `keys` begins with `k`, and any verb may
@@ -92,25 +81,36 @@ sealed interface StoreCommand {
     String key = text.word();
     return key == null || text.atEnd()
         ? new NotUnderstood("put takes a key and a value: put K V")
-        : new Put(key, text.rest());
+        : new Operation(Request.Put.of(Bytes.of(key), Bytes.of(text.rest())));
   }
 
   private static StoreCommand get(List<String> words) {
     return words.size() == 1
-        ? new Get(words.getFirst())
+        ? new Operation(Request.Range.of(key(words)))
         : new NotUnderstood("get takes one key: get K");
   }
 
   private static StoreCommand del(List<String> words) {
     return words.size() == 1
-        ? new Del(words.getFirst())
+        ? new Operation(new Request.DeleteRange(key(words), false))
         : new NotUnderstood("del takes one key: del K");
   }
 
   private static StoreCommand cas(List<String> words) {
-    return words.size() == 3
-        ? new Cas(words.get(0), words.get(1), words.get(2))
-        : new NotUnderstood("cas takes a key and two values: cas K OLD NEW");
+    if (words.size() != 3) {
+      return new NotUnderstood("cas takes a key and two values: cas K OLD NEW");
+    }
+    KeyRange key = key(words);
+    Request.Compare isOld =
+        new Request.Compare(
+            key, Request.Target.VALUE, Request.Relation.EQUAL, 0, Bytes.of(words.get(1)));
+    Request.Put put = Request.Put.of(key.start(), Bytes.of(words.get(2)));
+    return new Operation(
+        new Request.Txn(List.of(isOld), List.of(put), List.of(Request.Range.of(key))));
+  }
+
+  private static KeyRange key(List<String> words) {
+    return KeyRange.key(Bytes.of(words.getFirst()));
   }
 
   private static StoreCommand incr(List<String> words) {
@@ -120,12 +120,12 @@ sealed interface StoreCommand {
     Long by = words.size() == 1 ? Long.valueOf(1) : number(words.get(1));
     return by == null
         ? new NotUnderstood("incr takes a whole number of 64 bits, not '" + words.get(1) + "'")
-        : new Incr(words.getFirst(), by);
+        : new Incr(Bytes.of(words.getFirst()), by);
   }
 
   private static StoreCommand keys(List<String> words) {
     return words.size() <= 1
-        ? new Keys(words.isEmpty() ? "" : words.getFirst())
+        ? new Keys(Bytes.of(words.isEmpty() ? "" : words.getFirst()))
         : new NotUnderstood("keys takes one prefix at most: keys [PREFIX]");
   }
 }

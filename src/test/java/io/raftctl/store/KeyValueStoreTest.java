@@ -493,4 +493,15 @@ class KeyValueStoreTest {
       default -> "keys k";
     };
   }
+
+  @Test
+  void resultOfARequestIsNotConverted() throws StoreException {
+    KeyValueStore keys = new KeyValueStore();
+    keys.beginRevisions();
+    Request put = new Request.Put(Bytes.of("k"), Bytes.of("v"), 0, true, false, false);
+    Reply reply = keys.apply(1, RequestFormat.encode(put));
+    assertThat(Result.of(reply)).isSameAs(reply.typed()).isEqualTo(new Result.Put(2, null));
+    // A session keeps only the text.
+    assertThat(Result.of(Reply.ok(reply.text()))).isEqualTo(reply.typed());
+  }
 }

@@ -8,6 +8,8 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,7 @@ public final class ExecMachine implements ExternalMachine {
   private final Dialect dialect;
   private final Replies replies = new Replies();
   private final Health health = new Health();
-  private final Object monitor = new Object();
+  private final CountDownLatch closing = new CountDownLatch(1);
 
   /// A started program that has received nothing yet.
   private volatile @Nullable Program begun;
@@ -239,9 +241,7 @@ public final class ExecMachine implements ExternalMachine {
   @Override
   public void close() {
     closed = true;
-    synchronized (monitor) {
-      monitor.notifyAll();
-    }
+    closing.countDown();
     for (Program running : new Program[] {begun, program}) {
       if (running != null) {
         running.close();
@@ -331,18 +331,11 @@ public final class ExecMachine implements ExternalMachine {
   }
 
   private void pause() {
-    long end = System.nanoTime() + pauseMillis() * 1_000_000;
-    synchronized (monitor) {
-      for (long left = end - System.nanoTime();
-          left > 0 && !closed;
-          left = end - System.nanoTime()) {
-        try {
-          monitor.wait(left / 1_000_000 + 1);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          closed = true;
-        }
-      }
+    try {
+      var _ = closing.await(pauseMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      closed = true;
     }
     if (closed) {
       throw new MachineLostException("the node stops");

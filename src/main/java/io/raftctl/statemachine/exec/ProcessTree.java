@@ -83,11 +83,13 @@ final class ProcessTree implements AutoCloseable {
     // The output of one process may wake the next process of a pipeline just after the next process
     // was seen asleep. The first inspection proves that the first process is done, the second
     // inspection proves it for the second process, and so on.
-    Activity now = look(CALLS, all);
-    int looks = processes - 1; // The shell that started them forwards no data.
-    for (int look = 1; look < looks && now != Activity.BUSY && now != Activity.UNKNOWN; look++) {
-      now = look(CALLS, all);
-      looks = processes - 1;
+    Activity now = inspect(CALLS, all);
+    int rounds = processes - 1; // The shell that started them forwards no data.
+    for (int round = 1;
+        round < rounds && now != Activity.BUSY && now != Activity.UNKNOWN;
+        round++) {
+      now = inspect(CALLS, all);
+      rounds = processes - 1;
     }
     return now;
   }
@@ -95,7 +97,7 @@ final class ProcessTree implements AutoCloseable {
   /// Inspects the threads once.
   ///
   /// @param all whether the background counts, too
-  private Activity look(Calls calls, boolean all) {
+  private Activity inspect(Calls calls, boolean all) {
     processes = 0;
     if (files.size() > FILES_MAX) {
       close(); // A shell may start many short processes.

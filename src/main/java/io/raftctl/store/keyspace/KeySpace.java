@@ -1,7 +1,11 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.statemachine.StateMachine;
 import io.raftctl.store.keyspace.StoreException.Code;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
@@ -12,7 +16,7 @@ import org.pcollections.TreePMap;
 ///
 /// It is immutable: a write returns a new key space, and a refused write returns none. So any
 /// thread may read without a lock, for as long as it needs.
-public final class KeySpace {
+public final class KeySpace implements StateMachine.State {
   /// The most keys that one write may read and change at once. Every node does that between two
   /// heartbeats, and needs about a tenth of a second for so many keys.
   public static final int KEYS_AT_ONCE_MAX = 50_000;
@@ -35,7 +39,8 @@ public final class KeySpace {
           TreePMap.empty(),
           TreePMap.empty(),
           0,
-          KeyHistory.startingAt(0, TreePMap.empty()));
+          KeyHistory.startingAt(0, TreePMap.empty()),
+          UnrecordedWrite.NONE);
 
   private final long revision;
   private final long compacted;
@@ -49,16 +54,6 @@ public final class KeySpace {
   private final UnrecordedWrite unrecorded;
 
   KeySpace(
-      long revision,
-      long compacted,
-      TreePMap<Bytes, KeyValue> pairs,
-      TreePMap<Long, Lease> leases,
-      long length,
-      KeyHistory history) {
-    this(revision, compacted, pairs, leases, length, history, UnrecordedWrite.NONE);
-  }
-
-  private KeySpace(
       long revision,
       long compacted,
       TreePMap<Bytes, KeyValue> pairs,
@@ -84,7 +79,8 @@ public final class KeySpace {
       return this;
     }
     long oldest = pairs.isEmpty() ? NOT_COMPACTED : 2;
-    return new KeySpace(1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs));
+    return new KeySpace(
+        1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs), unrecorded);
   }
 
   /// The same keys at a much later revision. The revisions in between count as compacted, and the
@@ -198,18 +194,37 @@ public final class KeySpace {
         : new KeySpace(revision, compacted, pairs, leases, length, history.asLong(), unrecorded);
   }
 
-  /// The next key space, with a value set. Unlike a request, it takes the empty key too.
-  public KeySpace put(Bytes key, Bytes value) {
+  /// Runs the request of a text command. Unlike [#apply], it takes the empty key, needs no
+  /// revisions, and leaves a short history short, as all releases do.
+  ///
+  /// @return this key space as the next one if no key has changed
+  public Applied applyText(Request.Operation request) {
     Update update = new Update(this);
-    var _ = update.set(key, value, 0);
-    return update.next();
+    try {
+      Result result = update.runUnchecked(request);
+      return new Applied(update.revision() == revision ? this : update.next(), result);
+    } catch (StoreException e) {
+      throw new AssertionError("text commands name no lease and no revision", e);
+    }
   }
 
-  /// The next key space, without a key.
-  public KeySpace delete(Bytes key) {
-    Update update = new Update(this);
-    var _ = update.delete(new Request.DeleteRange(KeyRange.key(key), false));
-    return update.next();
+  /// The next key space, with a value set as by a text command.
+  public KeySpace put(Bytes key, Bytes value) {
+    return applyText(Request.Put.of(key, value)).next();
+  }
+
+  /// The keys with a prefix, in the order of release 0.1.0, which compares UTF-16 code units. It
+  /// differs from the order of bytes only if a key has characters of four bytes.
+  public Collection<KeyValue> pairsInTextOrder(Bytes prefix) {
+    Collection<KeyValue> found = pairs(KeyRange.prefix(prefix));
+    return found.stream().anyMatch(pair -> pair.key().hasCharacterOfFourBytes())
+        ? found.stream().sorted(Comparator.comparing(pair -> pair.key().text())).toList()
+        : found;
+  }
+
+  @Override
+  public void write(OutputStream target) throws IOException {
+    KeySpaceFormat.write(this, target);
   }
 
   /// The keys of a range, in the order of their bytes.

@@ -6,6 +6,8 @@ import io.raftctl.store.keyspace.KeyHistory.Chunk;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.pcollections.TreePMap;
@@ -24,12 +26,16 @@ import org.pcollections.TreePMap;
 ///
 /// The chunks are kept as they are, because they decide which revisions are dropped next. In
 /// version 2, each chunk begins where the previous one ends. In version 3 it may begin later.
+///
+/// Until the store records revisions, the format is version 1, that of release 0.1.0: version (1
+/// byte), number of keys (8), then key (bytes) and value (bytes) of each, in the order of
+/// [KeySpace#pairsInTextOrder].
 public final class KeySpaceFormat {
-  /// The version of the store's state. Version 1 has no revisions.
-  public static final int VERSION = 2;
+  private static final int WITHOUT_REVISIONS = 1;
+  static final int VERSION = 2;
 
   /// The version of a state whose history has revisions that a restore has skipped.
-  public static final int WITH_GAPS = 3;
+  static final int WITH_GAPS = 3;
 
   private static final long END = -1;
 
@@ -39,7 +45,22 @@ public final class KeySpaceFormat {
 
   private KeySpaceFormat() {}
 
-  public static void write(KeySpace space, DataOutputStream out) throws IOException {
+  static void write(KeySpace space, OutputStream target) throws IOException {
+    DataOutputStream out = new DataOutputStream(target);
+    if (space.hasRevisions()) {
+      writeHistory(space, out);
+    } else {
+      out.writeByte(WITHOUT_REVISIONS);
+      out.writeLong(space.pairs().size());
+      for (KeyValue pair : space.pairsInTextOrder(Bytes.EMPTY)) {
+        FieldFormat.write(pair.key(), out);
+        FieldFormat.write(pair.value(), out);
+      }
+    }
+    out.flush();
+  }
+
+  private static void writeHistory(KeySpace space, DataOutputStream out) throws IOException {
     out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
     out.writeLong(space.compactedRevision());
     out.writeLong(space.leases().size());
@@ -60,7 +81,6 @@ public final class KeySpaceFormat {
       write(chunk.events(), chunk.start(), out);
     }
     out.writeLong(END);
-    out.flush();
   }
 
   private static void write(List<KeyChange> events, long start, DataOutputStream out)
@@ -84,8 +104,26 @@ public final class KeySpaceFormat {
     }
   }
 
-  /// Reads the rest after the version.
-  public static KeySpace read(DataInputStream in, int version) throws IOException {
+  /// @throws IOException if the bytes have an unknown version or are incomplete
+  public static KeySpace read(InputStream written) throws IOException {
+    DataInputStream in = new DataInputStream(written);
+    int version = in.readUnsignedByte();
+    if (version == VERSION || version == WITH_GAPS) {
+      return readHistory(in, version);
+    }
+    if (version != WITHOUT_REVISIONS) {
+      throw new IOException(
+          "the store's state has the version %d, and this raftctl knows versions up to %d"
+              .formatted(version, WITH_GAPS));
+    }
+    KeySpace space = KeySpace.EMPTY;
+    for (long left = in.readLong(); left > 0; left--) {
+      space = space.put(FieldFormat.bytes(in), FieldFormat.bytes(in));
+    }
+    return space;
+  }
+
+  private static KeySpace readHistory(DataInputStream in, int version) throws IOException {
     long compacted = in.readLong();
     TreePMap<Long, Lease> leases = TreePMap.empty();
     for (long left = in.readLong(); left > 0; left--) {
@@ -132,7 +170,8 @@ public final class KeySpaceFormat {
         pairs,
         attached(leases, pairs),
         pairs.values().stream().mapToLong(KeyValue::length).sum(),
-        KeyHistory.of(chunks, isLong));
+        KeyHistory.of(chunks, isLong),
+        UnrecordedWrite.NONE);
   }
 
   /// Reads an event, and returns its key after the change. `pairs` has the keys before the event.

@@ -157,16 +157,6 @@ public final class RequestFormat {
     return flags;
   }
 
-  /// Whether a request uses only keys that begin with a prefix. Bytes that are no request use no
-  /// keys.
-  public static boolean usesOnly(Bytes prefix, byte[] command) {
-    try {
-      return decode(command).usesOnly(prefix);
-    } catch (IOException e) {
-      return true;
-    }
-  }
-
   /// The leases to which a command may attach keys. Only requests in this format attach keys.
   public static List<Long> attachedLeases(byte[] command) {
     try {

@@ -54,6 +54,11 @@ final class Update {
 
   Result run(Request request) throws StoreException {
     RequestRules.check(request);
+    return runUnchecked(request);
+  }
+
+  /// The same without [RequestRules].
+  Result runUnchecked(Request request) throws StoreException {
     return switch (request) {
       case Request.Range range -> range(range);
       case Request.Put put -> {
@@ -115,26 +120,17 @@ final class Update {
     requireKey(put); // An earlier operation may have deleted it.
     KeyValue old = pairs.get(put.key());
     KeyValue pair =
-        replace(
-            old,
+        KeyValue.put(
+            before.hasRevisions() ? old : null,
             put.key(),
             old != null && put.ignoreValue() ? old.value() : put.value(),
+            before.revision() + 1,
             old != null && put.ignoreLease() ? old.lease() : put.lease());
+    change(pair, old);
     return new Result.Put(pair.modRevision(), put.previous() ? old : null);
   }
 
-  KeyValue set(Bytes key, Bytes value, long lease) {
-    return replace(pairs.get(key), key, value, lease);
-  }
-
-  private KeyValue replace(@Nullable KeyValue old, Bytes key, Bytes value, long lease) {
-    KeyValue known = before.hasRevisions() ? old : null;
-    KeyValue pair = KeyValue.put(known, key, value, before.revision() + 1, lease);
-    change(pair, old);
-    return pair;
-  }
-
-  Result.DeleteRange delete(Request.DeleteRange delete) {
+  private Result.DeleteRange delete(Request.DeleteRange delete) {
     List<KeyValue> deleted = List.copyOf(delete.keys().of(pairs).values());
     deleted.forEach(old -> delete(old.key()));
     return new Result.DeleteRange(

@@ -36,7 +36,7 @@ class KeyHistoryTest {
   private static KeySpace read(byte[] written) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(written));
 
-    return KeySpaceFormat.read(in, in.readByte());
+    return KeySpaceFormat.read(in);
   }
 
   private static KeySpace after(KeySpace space, Request request) {
@@ -126,7 +126,7 @@ class KeyHistoryTest {
   void eventsOfTheCompactedRevisionRemain() throws StoreException {
     KeySpace space = KeySpace.EMPTY.withRevisions();
     for (int i = 0; i < 3; i++) {
-      space = space.put(Bytes.of("k"), Bytes.EMPTY).delete(Bytes.of("k"));
+      space = del(space.put(Bytes.of("k"), Bytes.EMPTY), "k");
     }
     KeySpace compacted = after(space, new Request.Compact(5));
     assertThat(compacted.events(5)).isEqualTo(space.events(5)).hasSize(3);
@@ -186,7 +186,7 @@ class KeyHistoryTest {
     KeySpace space = KeySpace.EMPTY.withRevisions().put(Bytes.of("a"), value);
     space = space.put(Bytes.of("b"), value);
     for (String key : List.of("a", "b")) {
-      space = space.delete(Bytes.of(key));
+      space = del(space, key);
       KeySpace.Applied compacted = space.apply(new Request.Compact(space.revision()));
       assertThat(compacted.result()).isEqualTo(new Result.Compact(space.revision()));
       space = compacted.next();
@@ -201,7 +201,7 @@ class KeyHistoryTest {
   void largeDeletionCanBeCompactedAfterTheStoreHasDroppedAllOthers() throws StoreException {
     Bytes value = Bytes.wrap(new byte[(int) KeyHistory.SHORT_BYTES_MAX * 2 / 3]);
     KeySpace space = KeySpace.EMPTY.withRevisions().put(Bytes.of("a"), value);
-    space = space.put(Bytes.of("b"), value).delete(Bytes.of("a")).delete(Bytes.of("b"));
+    space = del(del(space.put(Bytes.of("b"), value), "a"), "b");
     assertThat(space.watchableRevision()).isEqualTo(space.revision());
     KeySpace compacted = space.apply(new Request.Compact(space.revision())).next();
     assertThat(compacted.bytes()).isZero();
@@ -211,7 +211,7 @@ class KeyHistoryTest {
   @Test
   void largeDeletionOfKeysFromBeforeRevisionsCanBeCompacted() throws StoreException {
     KeySpace space = KeySpace.EMPTY.put(Bytes.of("k"), Bytes.wrap(new byte[1 << 16]));
-    space = space.withRevisions().delete(Bytes.of("k"));
+    space = del(space.withRevisions(), "k");
     assertThat(space.compactedRevision()).isEqualTo(space.revision());
     KeySpace compacted = space.apply(new Request.Compact(space.revision())).next();
     assertThat(compacted.bytes()).isZero();
@@ -287,7 +287,7 @@ class KeyHistoryTest {
     space = after(space, new Request.LeaseGrant(7, 60));
     space = after(space, new Request.Put(Bytes.of("l"), Bytes.EMPTY, 7, false, false, false));
     space = after(space, new Request.LeaseTimes(List.of(new Request.RemainingTime(7, 30))));
-    space = space.delete(Bytes.of("k"));
+    space = del(space, "k");
     String hex =
         """
         02 0000000000000002 0000000000000001 0000000000000007 000000000000003c 000000000000001e
@@ -309,6 +309,10 @@ class KeyHistoryTest {
       byte[] shorter = Arrays.copyOf(bytes, length);
       assertThatThrownBy(() -> read(shorter)).isInstanceOf(IOException.class);
     }
+  }
+
+  private static KeySpace del(KeySpace space, String key) {
+    return space.applyText(new Request.DeleteRange(KeyRange.key(Bytes.of(key)), false)).next();
   }
 
   private static KeySpace put(KeySpace space, String value) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ValueReplyTest {
+class LongRepliesTest {
   /// A turn may answer thousands of reads between two heartbeats.
   @Test
   void onlyALongValueIsDecodedLater() {
@@ -36,7 +36,7 @@ class ValueReplyTest {
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
     }
     bytes[bytes.length - 1] = (byte) 0xe2; // The last character is incomplete.
-    ValueReply reply = new ValueReply(Bytes.wrap(bytes));
+    Iterable<String> reply = LongReplies.value(Bytes.wrap(bytes));
     assertThat(String.join("", reply)).isEqualTo(Bytes.wrap(bytes).text());
     assertThat(reply)
         .hasSizeGreaterThan(2)
