@@ -58,7 +58,8 @@ public final class RawCall {
     return ended.get(30, TimeUnit.SECONDS);
   }
 
-  static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+  /// Leaves messages as they are.
+  public static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] bytes) {
       return new ByteArrayInputStream(bytes);
