@@ -2,8 +2,7 @@ package io.raftctl.scenario;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.script.CommandWords;
+import io.raftctl.script.ScriptRunner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -60,20 +59,11 @@ public final class BuiltInScenarios {
   /// The number of nodes for which a script is written.
   public static String nodes(String text) {
     return text.lines()
-        .map(BuiltInScenarios::words)
+        .map(ScriptRunner::words)
         .filter(words -> words.size() > 1 && words.getFirst().equals(NODES))
         .map(words -> words.get(1))
         .findFirst()
         .orElse("3");
-  }
-
-  /// The words of a line; none if it is invalid, which is reported when the script reaches it.
-  private static List<String> words(String line) {
-    try {
-      return CommandWords.of(line);
-    } catch (ClusterException e) {
-      return List.of();
-    }
   }
 
   /// The title of a script: its first line, if that is a comment.

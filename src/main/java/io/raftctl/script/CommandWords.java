@@ -7,7 +7,7 @@ import java.util.List;
 /// Splits a line into words like a shell: blanks separate words, quotes and backslashes protect
 /// characters, and an unquoted `#` at the start of a word begins a comment. There are no variables
 /// or patterns.
-public final class CommandWords {
+final class CommandWords {
   private final String line;
   private final List<String> words = new ArrayList<>();
   private int position;
@@ -17,7 +17,7 @@ public final class CommandWords {
   }
 
   /// The words of the line; none if it is empty or a comment.
-  public static List<String> of(String line) throws ClusterException {
+  static List<String> of(String line) throws ClusterException {
     CommandWords words = new CommandWords(line);
     words.readAll();
     return List.copyOf(words.words);

@@ -209,8 +209,8 @@ public final class ScriptRunner {
     return !words.isEmpty() && OWN.contains(words.getFirst());
   }
 
-  /// Invalid lines are passed on, because the runner reports them.
-  private static List<String> words(String line) {
+  /// The words of a line. An invalid line is one word, because the interpreter reports it later.
+  public static List<String> words(String line) {
     try {
       return CommandWords.of(line);
     } catch (ClusterException e) {

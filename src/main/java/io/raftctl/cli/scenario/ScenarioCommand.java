@@ -25,7 +25,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -85,25 +84,22 @@ public final class ScenarioCommand implements Subcommand {
       Options.refuse(action, "use it with 'scenario ls'", pages);
     }
     if (wanted.equals("ls")) {
+      if (name != null) {
+        throw ClusterException.usage("'scenario ls' takes no name", "see 'raftctl scenario show'");
+      }
       String directory = pages.getValue();
-      return name != null
-          ? report.misused("'scenario ls' takes no name", "see 'raftctl scenario show'")
-          : directory == null
-              ? list(report)
-              : directory.isEmpty()
-                  ? report.misused(
-                      "--pages needs a directory", "name one, or '.' for the current directory")
-                  : StoryPages.write(directory, report);
+      return directory == null ? list(report) : StoryPages.write(directory, report);
     }
     if (name == null) {
-      return report.misused(
+      throw ClusterException.usage(
           "'scenario " + wanted + "' needs a script", "see 'raftctl scenario ls'");
     }
-    String text = find(name, report);
-    if (text == null) {
-      return ExitCode.USAGE;
+    String text = find(name, report.console());
+    if (wanted.equals("run")) {
+      return play(name, text, report);
     }
-    return wanted.equals("show") ? show(text, report) : play(name, text, report);
+    report.console().out().print(text);
+    return ExitCode.DONE;
   }
 
   private static ExitCode list(Report report) throws IOException {
@@ -123,30 +119,22 @@ public final class ScenarioCommand implements Subcommand {
     return ExitCode.DONE;
   }
 
-  private static ExitCode show(String text, Report report) {
-    report.console().out().print(text);
-    return ExitCode.DONE;
-  }
-
-  /// The text of standard input, of a file, or of the built-in script of that name. Reports an
-  /// error and returns null if there is none, or if the text is not UTF-8.
-  private static @Nullable String find(String name, Report report) throws IOException {
+  /// The text of standard input, of a file, or of the built-in script of that name.
+  private static String find(String name, Console console) throws ClusterException, IOException {
     try {
-      if (name.equals("-")) {
-        return TextInput.read(report.console().in());
-      }
-      return TextInput.read(report.console().directory().resolve(name));
+      return name.equals("-")
+          ? TextInput.read(console.in())
+          : TextInput.read(console.directory().resolve(name));
     } catch (CharacterCodingException e) {
-      report.misused(source(name) + " is not valid UTF-8", TextInput.ADVICE);
-      return null;
+      throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
     } catch (NoSuchFileException e) {
       Story story = BuiltInScenarios.named(name);
       if (story == null) {
-        report.misused(
+        throw ClusterException.usage(
             "there is no file and no scenario '" + name + "'",
             "'raftctl scenario ls' lists those that come with raftctl");
       }
-      return story == null ? null : story.text();
+      return story.text();
     } catch (IOException e) {
       throw new IOException(
           "cannot read " + name + ": " + FileErrors.reason(e) + "; name a readable file", e);

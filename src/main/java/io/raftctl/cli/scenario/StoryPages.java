@@ -23,6 +23,10 @@ final class StoryPages {
   ///
   /// @param name the directory as the user wrote it; made if it is missing
   static ExitCode write(String name, Report report) throws IOException {
+    if (name.isEmpty()) {
+      return report.misused(
+          "--pages needs a directory", "name one, or '.' for the current directory");
+    }
     Path directory = report.console().directory().resolve(name);
     try {
       Files.createDirectories(directory);

@@ -8,6 +8,7 @@ import io.raftctl.storage.ControlBlock;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,34 +22,7 @@ import java.util.stream.Collectors;
 /// related property is small: with `message-bytes 100`, `inflight-bytes` is 100 too.
 public final class WorldText {
   /// The names of all properties, in the order of scripts.
-  public static final List<String> WORDS =
-      List.of(
-          "nodes",
-          "spares",
-          "features",
-          "election-ticks",
-          "distance",
-          "delay",
-          "loss",
-          "duplicates",
-          "overtaking",
-          "sync",
-          "copy-on-write",
-          "entry-rot",
-          "misdirection",
-          "vote-rot",
-          "snapshot-rot",
-          "snapshot-bytes",
-          "segment-bytes",
-          "message-bytes",
-          "inflight-bytes",
-          "uncommitted-bytes",
-          "cache-bytes",
-          "sessions",
-          "session-bytes",
-          "all-sessions-bytes",
-          "slow-apply",
-          "troubles");
+  public static final List<String> WORDS = List.copyOf(all(WorldConfig.CALM).keySet());
 
   private static final int NODES_MAX = 7;
   private static final int SPARES_MAX = 5;
@@ -73,7 +47,10 @@ public final class WorldText {
   /// The properties from which [#world] creates the same world. Those that may be missing are left
   /// out.
   public static SortedMap<String, String> of(WorldConfig world) {
-    SortedMap<String, String> properties = all(world);
+    SortedMap<String, String> properties = new TreeMap<>(all(world));
+    if (!world.links().areLong()) {
+      properties.remove("distance"); // 0ms is not a valid time.
+    }
     for (String word : WORDS) {
       String value = properties.remove(word);
       if (value != null && !world(properties).equals(world)) {
@@ -83,17 +60,15 @@ public final class WorldText {
     return properties;
   }
 
-  private static SortedMap<String, String> all(WorldConfig world) {
+  private static Map<String, String> all(WorldConfig world) {
     NodeConfig core = world.core();
     Limits limits = core.limits();
-    SortedMap<String, String> properties = new TreeMap<>();
+    Map<String, String> properties = new LinkedHashMap<>();
     properties.put("nodes", text(world.nodes()));
     properties.put("spares", text(world.spares()));
     properties.put("features", features(core.features()));
     properties.put("election-ticks", text(core.electionTicks()));
-    if (world.links().areLong()) {
-      properties.put("distance", Millis.text(world.links().distanceMicros()));
-    }
+    properties.put("distance", Millis.text(world.links().distanceMicros()));
     properties.put("delay", Millis.text(world.links().delayMicrosMax()));
     properties.put("loss", percent(world.links().lossRate()));
     properties.put("duplicates", percent(world.links().duplicateRate()));
