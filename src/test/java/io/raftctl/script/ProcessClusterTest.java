@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.ScriptedNode;
 import io.raftctl.cluster.ClusterDirectory;
 import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
@@ -16,6 +17,8 @@ import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -325,6 +328,21 @@ class ProcessClusterTest {
     assertThat(commandLine.reports)
         .containsExactly(
             "no leader within 50ms; no majority of the nodes is running and connected");
+  }
+
+  @Test
+  void waitsForTheLogOfANode() throws Exception {
+    int port = Integer.parseInt(cluster.nodes().getFirst().address().split(":", -1)[1]);
+    ServerSocket socket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+    String status = "{\"id\":\"1\",\"role\":\"follower\",\"lastIndex\":7}";
+    try (var _ = ScriptedNode.start(socket, _ -> new ScriptedNode.Reply.Json(200, status))) {
+      assertThat(runner.run("wait log 1 5").exitCode()).isZero();
+      assertThat(runner.run("wait log 1 8 50ms").exitCode()).isOne();
+    }
+    assertThat(out.toString(UTF_8)).isEqualTo("the log of 1 reaches 7\n");
+    assertThat(commandLine.reports)
+        .containsExactly(
+            "the log of node 1 did not reach 8 within 50ms; status shows the state of the nodes");
   }
 
   @Test
