@@ -1,9 +1,13 @@
 package io.raftctl.server;
 
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.GrpcCalls;
+import io.raftctl.server.connection.GuardedService;
 import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.AllowedRoutes;
 import io.raftctl.server.http.PortSniffer;
@@ -15,6 +19,7 @@ import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A port for clients, and perhaps for other nodes. It takes gRPC, and JSON over HTTP/1.1.
@@ -39,6 +44,7 @@ final class ClientPort implements AutoCloseable {
       ClientServices services,
       boolean ofNodes,
       AccessControl access,
+      Connections all,
       IoThread io,
       PortTls tls)
       throws IOException {
@@ -46,7 +52,9 @@ final class ClientPort implements AutoCloseable {
         new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
     CallAccess calls = new CallAccess(access);
     AllowedRoutes routes = new AllowedRoutes(services.routes(calls), access, false);
-    PortSniffer connections = new PortSniffer(routes, tls);
+    List<ServerServiceDefinition> offered = services.services(ofNodes);
+    PortSniffer connections =
+        new PortSniffer(routes, tls, all, GuardedService.lastingPaths(offered));
     Server server =
         NettyServerBuilder.forAddress(resolved)
             .bossEventLoopGroup(io.group())
@@ -56,7 +64,7 @@ final class ClientPort implements AutoCloseable {
             .protocolNegotiator(connections)
             .handshakeTimeout(10, TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)
-            .flowControlWindow(Channels.WINDOW_BYTES)
+            .flowControlWindow(GrpcCalls.windowBytes(all))
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .maxConnectionIdle(10, TimeUnit.MINUTES)
             .keepAliveTime(
@@ -67,7 +75,7 @@ final class ClientPort implements AutoCloseable {
             .permitKeepAliveWithoutCalls(true)
             .intercept(calls)
             .intercept(new Caller())
-            .addServices(services.services(ofNodes))
+            .addServices(offered.stream().map(GuardedService::of).toList())
             .build()
             .start();
     return new ClientPort(server, connections);

@@ -8,6 +8,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.service.ServedNode;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.Share;
 import io.raftctl.transport.MessageCounts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,8 +18,11 @@ import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
+import java.util.function.ObjDoubleConsumer;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +44,12 @@ final class NodeMetrics {
   private final ServedNode served;
   private final MessageCounts traffic;
   private final NodeCertificates certificates;
+  private final Budget budget;
   private @Nullable PrometheusRegistry registry;
 
-  NodeMetrics(ServedNode served, MessageCounts traffic, NodeCertificates certificates) {
+  NodeMetrics(
+      ServedNode served, MessageCounts traffic, NodeCertificates certificates, Budget budget) {
+    this.budget = budget;
     this.served = served;
     this.traffic = traffic;
     this.certificates = certificates;
@@ -52,6 +60,7 @@ final class NodeMetrics {
       registry = new PrometheusRegistry();
       registerNode(registry);
       registerTraffic(registry);
+      registerBudget(registry);
       registerCertificates(registry);
       registerProcess(registry);
     }
@@ -177,6 +186,34 @@ final class NodeMetrics {
         .register(to);
     counter(
         to, "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
+  }
+
+  private void registerBudget(PrometheusRegistry to) {
+    shareGauge(to, "raftctl_budget_limit_bytes", "The size of a share", budget::limit);
+    shareGauge(to, "raftctl_budget_used_bytes", "The part of a share in use", budget::used);
+    shareGauge(to, "raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
+    CounterWithCallback.builder()
+        .name("raftctl_budget_refusals")
+        .help("How often a share had no room")
+        .labelNames("share")
+        .callback(callback -> eachShare(budget::refusals, (name, n) -> callback.call(n, name)))
+        .register(to);
+  }
+
+  private static void shareGauge(
+      PrometheusRegistry to, String metric, String help, ToLongFunction<Share> value) {
+    GaugeWithCallback.builder()
+        .name(metric)
+        .help(help)
+        .labelNames("share")
+        .callback(callback -> eachShare(value, (name, n) -> callback.call(n, name)))
+        .register(to);
+  }
+
+  private static void eachShare(ToLongFunction<Share> value, ObjDoubleConsumer<String> sample) {
+    for (Share share : Share.values()) {
+      sample.accept(share.name().toLowerCase(Locale.ROOT), (double) value.applyAsLong(share));
+    }
   }
 
   private void registerCertificates(PrometheusRegistry to) {

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.node.Node;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
+import io.raftctl.server.connection.Connections;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.server.grpc.CallAccess;
 import io.raftctl.server.http.AllowedRoutes;
@@ -12,6 +13,7 @@ import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,12 +30,10 @@ import java.util.stream.Stream;
 /// Opens the ports of a node: one for clients and nodes, those for clients only, those for
 /// monitoring, and one for operators.
 final class NodePorts {
-  /// For each port for operators or monitoring.
-  private static final int CONNECTIONS_MAX = 256;
-
   private final NodeSettings settings;
   private final Node node;
   private final IoThread io;
+  private final Connections connections;
   private final Consumer<String> log;
   private final Consumer<Runnable> taken;
   private final AccessControl access;
@@ -44,11 +44,13 @@ final class NodePorts {
       NodeSettings settings,
       Node node,
       IoThread io,
+      Budget budget,
       Consumer<String> log,
       Consumer<Runnable> taken) {
     this.settings = settings;
     this.node = node;
     this.io = io;
+    this.connections = new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log);
     this.log = log;
     this.taken = taken;
     NodeTls tls = settings.tls();
@@ -97,7 +99,7 @@ final class NodePorts {
       PortTls tls)
       throws StartException {
     try {
-      ClientPort port = ClientPort.bind(address, services, ofNodes, allowed, io, tls);
+      ClientPort port = ClientPort.bind(address, services, ofNodes, allowed, connections, io, tls);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -130,7 +132,7 @@ final class NodePorts {
     try {
       InetSocketAddress resolved =
           new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-      HttpPort port = HttpPort.bind(resolved, routes, CONNECTIONS_MAX, io, tls);
+      HttpPort port = HttpPort.bind(resolved, routes, connections, io, tls);
       taken.accept(port::close);
       return port;
     } catch (IOException e) {

@@ -25,6 +25,7 @@ import io.raftctl.service.MembersWatch;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
@@ -250,7 +251,8 @@ public final class NodeServer implements AutoCloseable {
     HttpRoutes routes = new HttpRoutes(served, admin, page);
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log);
-    NodeMetrics metrics = new NodeMetrics(served, traffic, certificates);
+    Budget budget = new Budget(Runtime.getRuntime().maxMemory());
+    NodeMetrics metrics = new NodeMetrics(served, traffic, certificates, budget);
     NodeTls tls = settings.tls();
     ClientServices services =
         new ClientServices(
@@ -263,7 +265,7 @@ public final class NodeServer implements AutoCloseable {
             knownMembers::introduced,
             io);
     taken.push(services::close);
-    NodePorts ports = new NodePorts(settings, gate, io, log, taken::push);
+    NodePorts ports = new NodePorts(settings, gate, io, budget, log, taken::push);
     listening = ports.openForNodes(services, knownMembers::refusedConnection);
     knownMembers.listening(listening);
     attributes = settings.etcd().attributesAt(ports.openForClients(services));

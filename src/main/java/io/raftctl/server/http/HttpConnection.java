@@ -1,7 +1,6 @@
 package io.raftctl.server.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -26,12 +25,19 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import java.io.ByteArrayOutputStream;
+import io.raftctl.server.connection.Connection;
+import io.raftctl.server.connection.PieceSender;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.Share;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -56,17 +62,30 @@ final class HttpConnection extends ChannelDuplexHandler {
   private static final Duration HEAD_MAX = Duration.ofSeconds(10);
   private static final Duration BODY_MAX = Duration.ofSeconds(30);
   private static final Duration IDLE_MAX = Duration.ofSeconds(60);
+  private static final Duration WRITE_MAX = Duration.ofSeconds(30);
   private static final Duration DISCARD_MAX = Duration.ofSeconds(5);
 
+  /// These requests are answered even if clients use all connections.
+  private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/health", "/metrics");
+
+  private static final byte[] NO_BYTES = {};
+
   private final Routes routes;
-  private final BodyBudget budget;
+  private final Connection connection;
+  private final PieceSender sender;
   private Step step = Step.READING;
 
   /// The data that the client sent before it had its answer.
   private final Queue<Object> early = new ArrayDeque<>();
 
   private @Nullable HttpRequest head;
-  private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
+  private byte[] body = NO_BYTES;
+  private int bodyBytes;
+  private int receivedSecond;
+
+  /// The memory of the current request, or of its answer.
+  private final List<Hold> holds = new ArrayList<>(1);
+
   private @Nullable Future<?> deadline;
 
   /// Runs if the client closes the connection before it has the answer.
@@ -78,26 +97,37 @@ final class HttpConnection extends ChannelDuplexHandler {
     DISCARDING
   }
 
-  private HttpConnection(Routes routes, BodyBudget budget) {
+  private HttpConnection(Routes routes, Connection connection) {
     this.routes = routes;
-    this.budget = budget;
+    this.connection = connection;
+    this.sender = new PieceSender(connection);
   }
 
   /// Adds the handlers for HTTP/1.1 at the end of a connection's pipeline.
-  static void addTo(ChannelPipeline pipeline, Routes routes, BodyBudget budget) {
+  static void addTo(ChannelPipeline pipeline, Routes routes, Connection connection) {
     pipeline.addLast(
         new HttpServerCodec(LINE_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX),
-        new HttpConnection(routes, budget));
+        new HttpConnection(routes, connection));
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     closeAfter(ctx, HEAD_MAX);
+    connection.speak(() -> endStalled(ctx));
+  }
+
+  private void endStalled(ChannelHandlerContext ctx) {
+    if (sender.hasStalled(false)) {
+      ctx.close();
+    } else if (step == Step.READING && connection.isInTheWay(receivedSecond)) {
+      refuse(ctx, Routes.Refusal.BUSY, true);
+    }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    releaseBody();
+    releaseMemory();
+    sender.abort();
     cancelDeadline();
     early.forEach(ReferenceCountUtil::release);
     early.clear();
@@ -134,18 +164,44 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private void begin(ChannelHandlerContext ctx, HttpRequest request) {
     head = request;
+    receivedSecond = connection.second();
     closeAfter(ctx, BODY_MAX);
+    boolean isAdmitted = isProbe(request) || connection.admit();
+    connection.setBusy(true);
+    boolean restFollows = !HttpUtil.is100ContinueExpected(request);
     if (request.protocolVersion().majorVersion() != 1) {
       refuse(ctx, Routes.Refusal.MALFORMED, false);
     } else if (isEncoded(request)) {
       refuse(ctx, Routes.Refusal.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > BODY_BYTES_MAX) {
-      refuse(ctx, Routes.Refusal.TOO_LARGE, !HttpUtil.is100ContinueExpected(request));
-    } else if (HttpUtil.is100ContinueExpected(request)) {
+      refuse(ctx, Routes.Refusal.TOO_LARGE, restFollows);
+    } else if (!isAdmitted || !makeRoom(HttpUtil.getContentLength(request, 0L))) {
+      refuse(ctx, Routes.Refusal.BUSY, restFollows);
+    } else if (!restFollows) {
       ctx.writeAndFlush(
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
     }
+  }
+
+  private static boolean isProbe(HttpRequest request) {
+    int query = request.uri().indexOf('?');
+    return PROBES.contains(query < 0 ? request.uri() : request.uri().substring(0, query));
+  }
+
+  /// Lets the body have this many bytes, if the budget has room. A body that announces its length
+  /// gets all its memory at once, so that uploads do not each hold a part and all fail.
+  private boolean makeRoom(long bytes) {
+    if (bytes <= body.length) {
+      return true;
+    }
+    int size = (int) Math.min(Math.max(bytes, 2L * body.length), Math.max(bytes, BODY_BYTES_MAX));
+    Hold hold = connection.account().tryTake(Share.REQUESTS, size - body.length);
+    if (hold != null) {
+      holds.add(hold);
+      body = Arrays.copyOf(body, size);
+    }
+    return hold != null;
   }
 
   private static boolean isEncoded(HttpRequest request) {
@@ -158,12 +214,14 @@ final class HttpConnection extends ChannelDuplexHandler {
     ByteBuf bytes = content.content();
     int count = bytes.readableBytes();
     boolean isLast = content instanceof LastHttpContent;
-    if (body.size() + count > BODY_BYTES_MAX) {
+    if (bodyBytes + count > BODY_BYTES_MAX) {
       refuse(ctx, Routes.Refusal.TOO_LARGE, !isLast);
-    } else if (!budget.take(count)) {
+    } else if (!makeRoom(bodyBytes + count)) {
       refuse(ctx, Routes.Refusal.BUSY, !isLast);
     } else {
-      body.writeBytes(ByteBufUtil.getBytes(bytes));
+      bytes.readBytes(body, bodyBytes, count);
+      bodyBytes += count;
+      receivedSecond = connection.second();
       if (isLast) {
         dispatch(ctx);
       }
@@ -178,8 +236,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     step = Step.ANSWERING;
     cancelDeadline();
     ctx.channel().config().setAutoRead(false); // The next request waits until this one is answered.
-    byte[] bytes = body.toByteArray();
-    releaseBody();
+    byte[] bytes = bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes);
+    body = NO_BYTES;
     boolean keepAlive = HttpUtil.isKeepAlive(request);
     try {
       routes.handle(
@@ -205,57 +263,101 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void answer(ChannelHandlerContext ctx, RouteResponse response, boolean keepAlive) {
-    boolean isHead = head != null && head.method().equals(HttpMethod.HEAD);
+    releaseMemory();
     RouteResponse.Stream stream = response.stream();
-    if (stream != null && (isHead || !ctx.channel().isActive())) {
-      stream.close();
+    if (stream != null) {
+      awaitMemory(ctx, response, stream, keepAlive);
+    } else if (ctx.channel().isActive()) {
+      disconnected = () -> {};
+      ctx.write(head(response, keepAlive));
+      finish(ctx, response.body(), keepAlive);
     }
-    if (!ctx.channel().isActive()) {
+  }
+
+  private void awaitMemory(
+      ChannelHandlerContext ctx,
+      RouteResponse response,
+      RouteResponse.Stream stream,
+      boolean keepAlive) {
+    Runnable start = () -> startStream(ctx, response, stream, keepAlive);
+    RouteResponse.Memory needed = response.memory();
+    if (needed == null || !ctx.channel().isActive()) {
+      start.run();
       return;
     }
-    if (stream != null) {
+    Hold hold =
+        needed.share() == Share.STREAMS
+            ? connection.account().tryTake(needed.share(), needed.bytes())
+            : connection
+                .account()
+                .take(needed.share(), needed.bytes(), _ -> ctx.executor().execute(start));
+    if (hold == null) {
+      stream.close();
+      disconnected.run();
+      answer(ctx, routes.refusal(Routes.Refusal.BUSY), keepAlive);
+      return;
+    }
+    holds.add(hold);
+    if (hold.isGranted()) {
+      start.run();
+    }
+  }
+
+  private void startStream(
+      ChannelHandlerContext ctx,
+      RouteResponse response,
+      RouteResponse.Stream stream,
+      boolean keepAlive) {
+    boolean isHead = head != null && head.method().equals(HttpMethod.HEAD);
+    if (isHead || !ctx.channel().isActive()) {
+      stream.close();
+    }
+    if (ctx.channel().isActive()) {
       HttpVersion version = head == null ? HttpVersion.HTTP_1_1 : head.protocolVersion();
       Thread.ofVirtual()
           .name("stream")
           .start(() -> stream(ctx, response, isHead ? _ -> {} : stream, version, keepAlive));
-      return;
     }
-    disconnected = () -> {};
-    ctx.write(head(response, keepAlive));
-    finish(ctx, response.body(), 0, keepAlive);
   }
 
-  /// Writes the rest of a body, each piece once the one before is sent.
-  ///
-  /// @param from the beginning of the rest
-  private void finish(ChannelHandlerContext ctx, byte[] body, int from, boolean keepAlive) {
-    closeAfter(ctx, StreamedBody.WRITE_MAX);
-    int end = Math.min(body.length, from + StreamedBody.PIECE_BYTES_MAX);
-    boolean isLast = end == body.length;
-    ByteBuf piece = Unpooled.wrappedBuffer(body, from, end - from);
-    ctx.writeAndFlush(isLast ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece))
-        .addListener(
-            sent -> {
-              if (!sent.isSuccess()) {
-                cancelDeadline();
-                ctx.close();
-              } else if (isLast) {
-                answered(ctx, keepAlive);
-              } else {
-                finish(ctx, body, end, keepAlive);
-              }
-            });
+  /// Writes the rest of a body. A short one needs no memory of the budget, so that probes are
+  /// always answered.
+  private void finish(ChannelHandlerContext ctx, byte[] rest, boolean keepAlive) {
+    ByteBuf data = Unpooled.wrappedBuffer(rest);
+    if (rest.length > Budget.SMALL_BYTES) {
+      sender.send(
+          new BodyPieces(
+              data,
+              piece -> ctx.writeAndFlush(new DefaultHttpContent(piece)),
+              isSent -> closeUnless(isSent, ctx, () -> finish(ctx, NO_BYTES, keepAlive))));
+      return;
+    }
+    ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(data));
+    if (!written.isDone()) {
+      closeAfter(ctx, WRITE_MAX);
+    }
+    written.addListener(_ -> closeUnless(written.isSuccess(), ctx, () -> answered(ctx, keepAlive)));
+  }
+
+  private static void closeUnless(boolean isSent, ChannelHandlerContext ctx, Runnable next) {
+    if (isSent) {
+      next.run();
+    } else {
+      ctx.close();
+    }
   }
 
   /// Called once the answer is sent. Reads the next request, or closes the connection.
   private void answered(ChannelHandlerContext ctx, boolean keepAlive) {
     disconnected = () -> {};
+    releaseMemory();
     if (!keepAlive) {
       ctx.close();
       return;
     }
     step = Step.READING;
     head = null;
+    connection.setBusy(false);
     closeAfter(ctx, IDLE_MAX);
     while (step != Step.ANSWERING && !early.isEmpty()) {
       accept(ctx, early.remove());
@@ -286,8 +388,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
     ctx.writeAndFlush(head);
     try {
-      stream.writeTo(new StreamedBody(codec, chunked));
-      ctx.executor().execute(() -> finish(ctx, new byte[0], 0, reusable));
+      stream.writeTo(new StreamedBody(codec, sender, chunked));
+      ctx.executor().execute(() -> finish(ctx, NO_BYTES, reusable));
     } catch (IOException | RuntimeException e) {
       ctx.close(); // The last chunk is missing, so the client sees that the body is incomplete.
     }
@@ -297,10 +399,13 @@ final class HttpConnection extends ChannelDuplexHandler {
   ///
   /// @param restFollows whether the client still sends the rest of the request, up to a known end
   private void refuse(ChannelHandlerContext ctx, Routes.Refusal refusal, boolean restFollows) {
+    refuse(ctx, routes.refusal(refusal), restFollows);
+  }
+
+  private void refuse(ChannelHandlerContext ctx, RouteResponse response, boolean restFollows) {
     step = Step.DISCARDING;
-    releaseBody();
+    releaseMemory();
     closeAfter(ctx, DISCARD_MAX);
-    RouteResponse response = routes.refusal(refusal);
     ctx.write(head(response, false));
     ByteBuf reason = Unpooled.wrappedBuffer(response.body());
     ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(reason));
@@ -333,9 +438,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     return head;
   }
 
-  private void releaseBody() {
-    budget.give(body.size());
-    body = new ByteArrayOutputStream(0);
+  private void releaseMemory() {
+    holds.forEach(Hold::close);
+    holds.clear();
+    body = NO_BYTES;
+    bodyBytes = 0;
   }
 
   private void closeAfter(ChannelHandlerContext ctx, Duration time) {

@@ -7,18 +7,16 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// A port for HTTP/1.1 only. It is bound at once; clients that connect before its start wait.
 @SuppressWarnings("FutureReturnValueIgnored") // If a close fails, the connection is closed already.
 public final class HttpPort implements AutoCloseable {
-  /// Room for one body of the largest legal size and some small ones.
-  private static final long BODY_BYTES = 8L << 20;
-
   private static final long CLOSE_MILLIS_MAX = 500;
 
   private final Channel channel;
@@ -27,12 +25,19 @@ public final class HttpPort implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// @param connectionsMax further connections are closed at once
+  /// Binds the only port of a process, which gets a budget of its own.
   public static HttpPort bind(
       InetSocketAddress address, Routes routes, int connectionsMax, IoThread io, PortTls tls)
       throws IOException {
-    BodyBudget budget = new BodyBudget(BODY_BYTES);
-    AtomicInteger connections = new AtomicInteger();
+    Budget budget = new Budget(Runtime.getRuntime().maxMemory());
+    Connections connections = new Connections(budget, connectionsMax, io.group().next(), _ -> {});
+    return bind(address, routes, connections, io, tls);
+  }
+
+  /// Binds a port of a node for operators or for monitoring.
+  public static HttpPort bind(
+      InetSocketAddress address, Routes routes, Connections connections, IoThread io, PortTls tls)
+      throws IOException {
     ChannelFuture bound =
         new ServerBootstrap()
             .group(io.group())
@@ -41,14 +46,10 @@ public final class HttpPort implements AutoCloseable {
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
                   @Override
-                  protected void initChannel(SocketChannel connection) {
-                    connection.closeFuture().addListener(_ -> connections.decrementAndGet());
-                    if (connections.incrementAndGet() > connectionsMax) {
-                      connection.close();
-                    } else {
-                      connection.pipeline().addLast(new TlsGate(tls));
-                      HttpConnection.addTo(connection.pipeline(), routes, budget);
-                    }
+                  protected void initChannel(SocketChannel channel) {
+                    channel.pipeline().addLast(new TlsGate(tls));
+                    HttpConnection.addTo(
+                        channel.pipeline(), routes, connections.accept(channel, true));
                   }
                 })
             .bind(address)

@@ -1,5 +1,7 @@
 package io.raftctl.server.http;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -8,7 +10,6 @@ import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -18,11 +19,14 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftctl.server.connection.Connection;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.GrpcCalls;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +34,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A connection of gRPC begins with the preface of HTTP/2, one of HTTP/1.1 with the capital letters
 /// of the method. Other connections are closed without an answer. So are connections that send
-/// nothing in time, and those beyond the limit.
+/// nothing in time.
 ///
 /// Only this file uses classes of gRPC that are named Internal.
 public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNegotiator {
-  /// The limit of open connections of both kinds together.
-  public static final int CONNECTIONS_MAX = 4096;
-
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int TELLING_BYTES = 4;
@@ -44,23 +45,28 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
-  private final BodyBudget budget = new BodyBudget(64L << 20);
-  private final AtomicInteger connections = new AtomicInteger();
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Routes routes;
-  private final int connectionsMax;
+  private final PortTls tls;
+  private final Connections connections;
+  private final Set<String> lasting;
   private final Duration firstBytesMax;
 
-  private final PortTls tls;
-
-  public PortSniffer(Routes routes, PortTls tls) {
-    this(routes, tls, CONNECTIONS_MAX, FIRST_BYTES_MAX);
+  /// @param lasting the paths of the methods of gRPC whose calls may stay open for long
+  public PortSniffer(Routes routes, PortTls tls, Connections connections, Set<String> lasting) {
+    this(routes, tls, connections, lasting, FIRST_BYTES_MAX);
   }
 
-  PortSniffer(Routes routes, PortTls tls, int connectionsMax, Duration firstBytesMax) {
+  PortSniffer(
+      Routes routes,
+      PortTls tls,
+      Connections connections,
+      Set<String> lasting,
+      Duration firstBytesMax) {
     this.routes = routes;
     this.tls = tls;
-    this.connectionsMax = connectionsMax;
+    this.connections = connections;
+    this.lasting = lasting;
     this.firstBytesMax = firstBytesMax;
   }
 
@@ -71,23 +77,13 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
 
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-    return new Sniffer(grpc.newHandler(handler));
+    return new Sniffer(handler);
   }
 
   /// Closes all connections.
   public void disconnect() {
-    open.forEach(PortSniffer::disconnect);
+    open.forEach(Connection::disconnect);
     var _ = open.newCloseFuture().awaitUninterruptibly(500, TimeUnit.MILLISECONDS);
-  }
-
-  /// Closes a connection without calling the `close` methods of its handlers. The handler of gRPC
-  /// would first end each stream as cancelled, and clients of etcd do not retry cancelled calls at
-  /// another node.
-  static void disconnect(Channel connection) {
-    ChannelHandlerContext first = connection.pipeline().firstContext();
-    if (first != null) {
-      var _ = first.close();
-    }
   }
 
   @Override
@@ -129,7 +125,8 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
   @SuppressWarnings(
       "FutureReturnValueIgnored") // If a close fails, the connection is closed already.
   private final class Sniffer extends ByteToMessageDecoder {
-    private final ChannelHandler grpcHandler;
+    private final GrpcHttp2ConnectionHandler grpcHandler;
+    private @Nullable Connection connection;
 
     /// The event that gRPC sent to this handler. It is sent again to gRPC's own handler, which is
     /// added to the pipeline later.
@@ -137,21 +134,18 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
 
     private @Nullable Future<?> deadline;
 
-    Sniffer(ChannelHandler grpcHandler) {
+    Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
       this.grpcHandler = grpcHandler;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
       open.add(ctx.channel()); // It leaves the group when it is closed.
-      ctx.channel().closeFuture().addListener(closed -> connections.decrementAndGet());
-      if (connections.incrementAndGet() > connectionsMax) {
-        ctx.close();
-      }
       ctx.pipeline().addBefore(ctx.name(), null, new TlsGate(tls));
       deadline =
           ctx.executor()
               .schedule((Runnable) ctx::close, firstBytesMax.toNanos(), TimeUnit.NANOSECONDS);
+      connection = connections.accept(ctx.channel(), false);
     }
 
     @Override
@@ -184,21 +178,20 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
     }
 
     private void becomeGrpc(ChannelHandlerContext ctx) {
-      ctx.pipeline().addAfter(ctx.name(), null, grpcHandler);
+      SSLSession session = PortTls.session(ctx.pipeline());
+      GrpcCalls calls = new GrpcCalls(requireNonNull(connection), grpcHandler, lasting, session);
+      ctx.pipeline().addAfter(ctx.name(), null, grpc.newHandler(grpcHandler));
       if (start != null) {
-        ctx.fireUserEventTriggered(withSession(start, PortTls.session(ctx.pipeline())));
+        Attributes.Builder known =
+            InternalProtocolNegotiationEvent.getAttributes(start).toBuilder();
+        known.set(GrpcCalls.KEY, calls);
+        if (session != null) { // Lets the services see the certificate of the client.
+          known.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
+        }
+        ctx.fireUserEventTriggered(
+            InternalProtocolNegotiationEvent.withAttributes(start, known.build()));
       }
       ctx.pipeline().remove(this); // This passes on the bytes that were kept.
-    }
-
-    /// Lets the services see the certificate of the client.
-    private static ProtocolNegotiationEvent withSession(
-        ProtocolNegotiationEvent start, @Nullable SSLSession session) {
-      Attributes known = InternalProtocolNegotiationEvent.getAttributes(start);
-      return session == null
-          ? start
-          : InternalProtocolNegotiationEvent.withAttributes(
-              start, known.toBuilder().set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session).build());
     }
 
     private void becomeHttp(ChannelHandlerContext ctx) {
@@ -208,7 +201,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
       while (pipeline.last() != this) {
         pipeline.removeLast();
       }
-      HttpConnection.addTo(pipeline, routes, budget);
+      HttpConnection.addTo(pipeline, routes, requireNonNull(connection));
       pipeline.remove(this);
     }
 

@@ -1,7 +1,7 @@
 package io.raftctl.server.http;
 
 import io.raftctl.service.RequestException;
-import java.io.FilterOutputStream;
+import io.raftctl.service.budget.Share;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,14 +15,22 @@ import org.jspecify.annotations.Nullable;
 /// @param headers the headers beside those that each response has; not sent if there is a `stream`
 /// @param stream writes the body piece by piece, on a thread that may block. A failure closes the
 ///   connection, so that the client sees that the body is incomplete
+/// @param memory the part of the budget that the `stream` needs while it runs
 @SuppressWarnings("ArrayRecordComponent") // Responses are never compared.
 public record RouteResponse(
     int status,
     String contentType,
     byte[] body,
     Map<String, String> headers,
-    @Nullable Stream stream) {
+    @Nullable Stream stream,
+    @Nullable Memory memory) {
   static final String HTML = "text/html; charset=utf-8";
+
+  /// The estimated memory of a stream: its thread, its buffers, and its short writes.
+  private static final int STREAM_BYTES = 32 << 10;
+
+  /// Bytes of a share of the node's budget.
+  public record Memory(Share share, long bytes) {}
 
   /// Writes a body.
   @FunctionalInterface
@@ -34,19 +42,30 @@ public record RouteResponse(
   }
 
   public RouteResponse(int status, String contentType, byte[] body) {
-    this(status, contentType, body, Map.of(), null);
+    this(status, contentType, body, Map.of(), null, null);
   }
 
-  /// A response of unknown length.
+  /// A response that may go on for ever, such as that of a watch. If the node has no memory for it,
+  /// the client gets 503 instead, so the request must not have changed anything.
   public static RouteResponse streamed(int status, String contentType, Stream stream) {
-    return new RouteResponse(status, contentType, new byte[0], Map.of(), stream);
+    Memory memory = new Memory(Share.STREAMS, STREAM_BYTES);
+    return new RouteResponse(status, contentType, new byte[0], Map.of(), stream, memory);
+  }
+
+  /// A long response that is encoded while it is sent. It waits until the node has memory for it.
+  ///
+  /// @param keptBytes the memory that the stream needs beside small buffers
+  public static RouteResponse inPieces(
+      int status, String contentType, long keptBytes, Stream stream) {
+    Memory memory = new Memory(Share.READS, STREAM_BYTES + keptBytes);
+    return new RouteResponse(status, contentType, new byte[0], Map.of(), stream, memory);
   }
 
   /// The same response with one more header.
   public RouteResponse with(String name, String value) {
     Map<String, String> more = new TreeMap<>(headers);
     more.put(name, value);
-    return new RouteResponse(status, contentType, body, more, stream);
+    return new RouteResponse(status, contentType, body, more, stream, memory);
   }
 
   /// Decides whether the client may still have the body.
@@ -60,14 +79,20 @@ public record RouteResponse(
     Stream whole = stream;
     return whole == null
         ? this
-        : new RouteResponse(status, contentType, body, headers, new CheckedStream(whole, check));
+        : new RouteResponse(
+            status, contentType, body, headers, new CheckedStream(whole, check), memory);
   }
 
   private record CheckedStream(Stream whole, Check check) implements Stream {
     @Override
     public void writeTo(OutputStream target) throws IOException {
       whole.writeTo(
-          new FilterOutputStream(target) {
+          new ResponseBody() {
+            @Override
+            public void beginChunk(long length) {
+              ResponseBody.beginChunk(target, length);
+            }
+
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
               try {
@@ -75,7 +100,7 @@ public record RouteResponse(
               } catch (RequestException refusal) {
                 throw new IOException(refusal.message(), refusal);
               }
-              out.write(bytes, from, length);
+              target.write(bytes, from, length);
             }
           });
     }

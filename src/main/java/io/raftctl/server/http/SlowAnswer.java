@@ -4,6 +4,7 @@ import io.raftctl.api.SingleRequest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,7 +46,9 @@ final class SlowAnswer implements Consumer<RouteResponse> {
       var _ = answer.get(SILENCE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       if (begun.compareAndSet(false, true)) {
-        done.accept(RouteResponse.streamed(200, "application/json", this::write));
+        // It needs no memory of the budget, so that it is neither refused nor delayed.
+        done.accept(
+            new RouteResponse(200, "application/json", new byte[0], Map.of(), this::write, null));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

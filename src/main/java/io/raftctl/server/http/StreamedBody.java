@@ -1,77 +1,91 @@
 package io.raftctl.server.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.raftctl.server.connection.PieceSender;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 
-/// A response body of unknown length. A write blocks once the buffer of the connection is full, so
-/// a slow client costs one thread, this buffer of 64 KB, and the data of one write.
+/// A response body of unknown length. A write blocks while the client does not take more, so a slow
+/// client costs one virtual thread and one piece.
 ///
 /// Each write is one chunk of HTTP, however long it is, because some clients of etcd parse each
 /// chunk as one message. The codec would make a chunk of each piece, so the pieces bypass it.
-final class StreamedBody extends OutputStream {
-  /// Longer data is written in pieces of this size, because [#WRITE_MAX] holds for each piece.
-  static final int PIECE_BYTES_MAX = 64 << 10;
+final class StreamedBody extends ResponseBody {
+  /// Short writes do not wait until they are sent, up to this sum.
+  private static final int UNSENT_BYTES_MAX = 8 << 10;
 
-  /// The connection is closed if the client does not take a piece for this long.
-  static final Duration WRITE_MAX = Duration.ofSeconds(30);
+  private static final byte[] CHUNK_END = "\r\n".getBytes(US_ASCII);
 
   private final ChannelHandlerContext ctx;
+  private final PieceSender sender;
   private final boolean chunked;
+  private int unsentBytes;
+
+  /// The bytes of the current chunk that are still to be written.
+  private long chunkLeft;
+
+  private byte[] chunkHead = {};
 
   /// @param ctx the context of the codec, whose writes go to the handlers before it
   /// @param chunked false for HTTP/1.0
-  StreamedBody(ChannelHandlerContext ctx, boolean chunked) {
+  StreamedBody(ChannelHandlerContext ctx, PieceSender sender, boolean chunked) {
     this.ctx = ctx;
+    this.sender = sender;
     this.chunked = chunked;
   }
 
   @Override
-  public void write(int b) throws IOException {
-    write(new byte[] {(byte) b}, 0, 1);
+  public void beginChunk(long length) {
+    assert chunkLeft == 0 : "the chunk before is not complete";
+    chunkLeft = length;
+    chunkHead = (chunked ? Long.toHexString(length) + "\r\n" : "").getBytes(US_ASCII);
   }
 
   @Override
   public void write(byte[] bytes, int from, int length) throws IOException {
-    int end = from + length;
-    for (int at = from; at < end; at += PIECE_BYTES_MAX) {
-      int count = Math.min(end - at, PIECE_BYTES_MAX);
-      String before = chunked && at == from ? Integer.toHexString(length) + "\r\n" : "";
-      String after = chunked && at + count == end ? "\r\n" : "";
-      ByteBuf piece = Unpooled.buffer(before.length() + count + after.length());
-      piece.writeCharSequence(before, StandardCharsets.US_ASCII);
-      piece.writeBytes(bytes, at, count).writeCharSequence(after, StandardCharsets.US_ASCII);
-      writePiece(piece);
+    if (length == 0) {
+      return;
     }
-  }
-
-  private void writePiece(ByteBuf piece) throws IOException {
+    if (chunkLeft == 0) {
+      beginChunk(length);
+    }
+    chunkLeft -= length;
+    ByteBuf data =
+        Unpooled.wrappedBuffer(
+            ByteBuffer.wrap(chunkHead),
+            ByteBuffer.wrap(bytes, from, length),
+            ByteBuffer.wrap(CHUNK_END, 0, chunked && chunkLeft == 0 ? CHUNK_END.length : 0));
+    chunkHead = new byte[0];
     if (!ctx.channel().isActive()) {
       throw new IOException("the client is gone");
     }
-    ChannelFuture written = ctx.writeAndFlush(piece);
-    if (!ctx.channel().isWritable()) {
-      await(written);
+    if (data.readableBytes() <= UNSENT_BYTES_MAX - unsentBytes) {
+      unsentBytes += data.readableBytes();
+      var _ = ctx.writeAndFlush(Unpooled.copiedBuffer(data));
+    } else {
+      send(data);
+      unsentBytes = 0;
     }
   }
 
-  private static void await(ChannelFuture written) throws IOException {
+  private void send(ByteBuf data) throws IOException {
+    BlockingQueue<Boolean> isSent = new ArrayBlockingQueue<>(1);
+    ctx.executor()
+        .execute(() -> sender.send(new BodyPieces(data, ctx::writeAndFlush, isSent::add)));
     try {
-      if (!written.await(WRITE_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
-        throw new IOException("the client does not read");
+      if (!isSent.take()) {
+        throw new IOException("the client is gone, or does not read");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
-    if (!written.isSuccess()) {
-      throw new IOException("the client is gone", written.cause());
+      throw new InterruptedIOException();
     }
   }
 }

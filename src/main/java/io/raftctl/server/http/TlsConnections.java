@@ -10,6 +10,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.security.netty.NettyTls;
+import io.raftctl.server.connection.Connection;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
@@ -85,7 +86,7 @@ final class TlsConnections {
     String problem = session == null ? null : identity.problem(session);
     if (problem != null) {
       log.log("closed a connection from %s: %s".formatted(PortTls.host(connection), problem));
-      PortSniffer.disconnect(connection);
+      Connection.disconnect(connection);
     }
   }
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.Share;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// the connection closed.
 class HttpConnectionTest {
   private static final String HEAD =
-      "POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n";
+      "POST / HTTP/1.1\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n";
 
   private final EmbeddedChannel connection = new EmbeddedChannel();
 
@@ -33,7 +36,12 @@ class HttpConnectionTest {
 
   @BeforeEach
   void open() {
-    HttpConnection.addTo(connection.pipeline(), new NoRoutes(), new BodyBudget(0));
+    Budget budget = new Budget(1 << 20);
+    while (budget.newAccount().tryTake(Share.REQUESTS, 1024) != null) {
+      // Other clients use all memory.
+    }
+    Connections all = new Connections(budget, 1, connection.eventLoop(), _ -> {});
+    HttpConnection.addTo(connection.pipeline(), new NoRoutes(), all.accept(connection, false));
   }
 
   @AfterEach
@@ -57,16 +65,22 @@ class HttpConnectionTest {
   @Test
   void connectionStaysOpenUntilTheEndOfARefusedBody() {
     assertThat(send(HEAD)).startsWith("HTTP/1.1 100 Continue");
-    assertThat(send("ab")).startsWith("HTTP/1.1 503");
+    assertThat(send("2\r\nab\r\n")).startsWith("HTTP/1.1 503");
     assertThat(connection.isOpen()).isTrue();
-    assertThat(send("cd")).isEmpty();
+    assertThat(send("0\r\n\r\n")).isEmpty();
     assertThat(connection.isOpen()).isFalse();
   }
 
   @Test
   void connectionClosesIfTheRefusedBodyHasEnded() {
-    assertThat(send(HEAD)).startsWith("HTTP/1.1 100 Continue");
-    assertThat(send("abcd")).startsWith("HTTP/1.1 503");
+    assertThat(send("POST / HTTP/1.1\r\nContent-Length: 4\r\n\r\nabcd")).startsWith("HTTP/1.1 503");
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void clientThatAsksFirstIsRefusedBeforeItSendsItsBody() {
+    assertThat(send("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n"))
+        .startsWith("HTTP/1.1 503");
     assertThat(connection.isOpen()).isFalse();
   }
 }

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.raftctl.testing.Await;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +35,7 @@ class PortSnifferTest {
     io.close();
   }
 
-  private void serve(int connectionsMax, Duration firstBytesMax) throws IOException {
+  private void serve(Duration firstBytesMax) throws IOException {
     Routes routes =
         new Routes() {
           @Override
@@ -53,7 +55,12 @@ class PortSnifferTest {
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
             .protocolNegotiator(
-                new PortSniffer(routes, PortTls.none(_ -> {}), connectionsMax, firstBytesMax))
+                new PortSniffer(
+                    routes,
+                    PortTls.none(_ -> {}),
+                    new Connections(new Budget(1 << 30), 10, io.group().next(), _ -> {}),
+                    Set.of(),
+                    firstBytesMax))
             .build()
             .start();
   }
@@ -71,20 +78,8 @@ class PortSnifferTest {
   }
 
   @Test
-  void connectionBeyondTheLimitIsClosed() throws Exception {
-    serve(2, Duration.ofSeconds(60));
-    Socket first = connect();
-    Socket second = connect();
-    assertThat(answers(first)).isTrue();
-    assertThat(answers(second)).isTrue();
-    assertThat(connect().getInputStream().read()).isEqualTo(-1);
-    second.close();
-    Await.until("there is room again", () -> answers(connect()));
-  }
-
-  @Test
   void silentConnectionIsClosed() throws Exception {
-    serve(10, Duration.ofMillis(100));
+    serve(Duration.ofMillis(100));
     Socket silent = connect();
     Socket slow = connect();
     slow.getOutputStream().write("PRI * HTTP/2".getBytes(StandardCharsets.US_ASCII));
@@ -94,7 +89,7 @@ class PortSnifferTest {
 
   @Test
   void connectionWithAProtocolStaysOpen() throws Exception {
-    serve(10, Duration.ofSeconds(1));
+    serve(Duration.ofSeconds(1));
     Socket spoken = connect();
     assertThat(answers(spoken)).isTrue();
     assertThat(connect().getInputStream().read()).as("a later one has timed out").isEqualTo(-1);

@@ -8,6 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.service.budget.Budget;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -61,7 +63,11 @@ class SlowReaderTest {
   void open() {
     connection.freezeTime();
     connection.pipeline().addLast(new SlowNetwork());
-    HttpConnection.addTo(connection.pipeline(), new LongAnswers(), new BodyBudget(0));
+    HttpConnection.addTo(
+        connection.pipeline(),
+        new LongAnswers(),
+        new Connections(new Budget(1 << 30), 1, connection.eventLoop(), _ -> {})
+            .accept(connection, false));
   }
 
   @AfterEach
@@ -121,10 +127,8 @@ class SlowReaderTest {
 
   /// The time limit holds for each piece.
   @Test
-  void longWriteOfAStreamIsSentInPieces() throws Exception {
-    EmbeddedChannel client = new EmbeddedChannel(new ChannelOutboundHandlerAdapter());
-    new StreamedBody(client.pipeline().firstContext(), true).write(new byte[ANSWER_BYTES]);
-    assertThat(client.outboundMessages()).hasSize(16);
-    client.finishAndReleaseAll();
+  void longAnswerIsSentInPieces() {
+    send("GET / HTTP/1.1\r\n\r\n");
+    assertThat(unread.stream().mapToInt(Unread::bytes).sum()).isBetween(64 << 10, 65 << 10);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
@@ -16,12 +17,14 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
+import io.raftctl.server.connection.Connections;
 import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -33,10 +36,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +106,8 @@ class RenewedCertificateTest {
     }
   }
 
+  @AutoClose private final IoThread peerIo = new IoThread("peer");
+
   @BeforeEach
   void issue() throws IOException {
     for (String authority : List.of("first", "second")) {
@@ -145,7 +152,15 @@ class RenewedCertificateTest {
     PortTls tls =
         PortTls.of(identity("first/2", "trusted.crt"), TlsVersion.TLS_1_2, false, log::add);
     return NettyServerBuilder.forPort(0)
-        .protocolNegotiator(new PortSniffer(new NoRoutes(), tls))
+        .bossEventLoopGroup(peerIo.group())
+        .workerEventLoopGroup(peerIo.group())
+        .channelType(NioServerSocketChannel.class)
+        .protocolNegotiator(
+            new PortSniffer(
+                new NoRoutes(),
+                tls,
+                new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
+                Set.of()))
         .addService(new Peer())
         .build()
         .start();

@@ -1,4 +1,4 @@
-package io.raftctl.server.grpc;
+package io.raftctl.server.connection;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;

@@ -1,0 +1,300 @@
+package io.raftctl.server.connection;
+
+import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.Share;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The replies of one call of gRPC, in their order. None is encoded before it has its memory.
+///
+/// gRPC would encode a whole message at once, so it gets only the short ones. A long one goes into
+/// the stream of HTTP/2 directly, piece by piece.
+///
+/// The service calls the methods of [ServerCall] on any thread. They only queue their work for the
+/// thread that serves the connection.
+final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  /// A stream is not ready while this many bytes of its replies are not sent.
+  private static final int UNSENT_BYTES_MAX = 32 << 10;
+
+  /// The estimated memory of a reply that waits, without its content.
+  private static final int MESSAGE_BYTES = 256;
+
+  /// The size of a piece for a client that takes no bytes now. Its delivery shows that the client
+  /// reads again, and until then the client holds almost no memory.
+  private static final int PIECE_BYTES_MIN = 256;
+
+  private final GrpcCalls.Call call;
+  private final MethodDescriptor<Q, A> method;
+  private final Context context = Context.current();
+
+  /// The headers, the messages and the [End] that gRPC has not got yet.
+  private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+  private final AtomicLong unsentBytes = new AtomicLong();
+  private volatile boolean isClosed;
+  private volatile boolean isReleased;
+
+  // Only the thread that serves the connection uses the fields below.
+
+  private Runnable onReady = () -> {};
+
+  /// The memory of the short messages that gRPC has got and not sent, and their size.
+  private final List<Hold> held = new ArrayList<>(1);
+
+  private long heldBytes;
+  private int heldSince;
+
+  /// The memory for the first message of the queue, if it was not free at once.
+  private @Nullable Hold awaited;
+
+  private boolean isWaiting;
+  private @Nullable PieceSender sender;
+  private boolean isInMessage;
+
+  private record End(Status status, Metadata trailers) {}
+
+  /// @param method the method as the service knows it
+  CallReplies(ServerCall<Q, A> grpc, MethodDescriptor<Q, A> method, GrpcCalls.Call call) {
+    super(grpc);
+    this.method = method;
+    this.call = call;
+    call.replies = this;
+    if (isStream()) {
+      grpc.setOnReadyThreshold(1); // Then gRPC reports each time that it has sent everything.
+    }
+  }
+
+  /// @param action tells the service that the stream takes replies again
+  void onReady(Runnable action) {
+    onReady = context.wrap(action);
+  }
+
+  private boolean isStream() {
+    return !method.getType().serverSendsOneMessage();
+  }
+
+  @Override
+  public MethodDescriptor<Q, A> getMethodDescriptor() {
+    return method;
+  }
+
+  @Override
+  public boolean isReady() {
+    return !isClosed && !isReleased && unsentBytes.get() < UNSENT_BYTES_MAX;
+  }
+
+  @Override
+  public void sendHeaders(Metadata headers) {
+    add(headers, isStream());
+  }
+
+  /// @param message a message of protobuf, or a [LazyMessage] in its place
+  @Override
+  public void sendMessage(A message) {
+    unsentBytes.addAndGet(MESSAGE_BYTES + length(message));
+    add(message, isStream());
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    add(new End(status, trailers), true);
+    isClosed = true;
+  }
+
+  private static long length(Object message) {
+    return message instanceof LazyMessage lazy
+        ? lazy.length()
+        : ((Message) message).getSerializedSize();
+  }
+
+  /// @param sends false if more follows at once, so that all of it leaves in one packet
+  private void add(Object next, boolean sends) {
+    if (isClosed || isReleased) {
+      return;
+    }
+    queue.add(next);
+    if (sends && isScheduled.compareAndSet(false, true)) {
+      execute(
+          () -> {
+            isScheduled.set(false);
+            sendQueued();
+          });
+    }
+  }
+
+  private void execute(Runnable task) {
+    try {
+      call.ctx.executor().execute(task);
+    } catch (RejectedExecutionException stopped) {
+      // The connection is closed.
+    }
+  }
+
+  private void sendQueued() {
+    while (!isReleased && !isWaiting && !isInMessage && !queue.isEmpty()) {
+      switch (queue.element()) {
+        case Metadata _ -> delegate().sendHeaders((Metadata) queue.remove());
+        case End(Status status, Metadata trailers) -> {
+          queue.remove();
+          delegate().close(status, trailers);
+        }
+        case Message message when message.getSerializedSize() <= Budget.SMALL_BYTES ->
+            sendShort(message);
+        default -> {
+          if (!isAfterGrpc()) {
+            return;
+          }
+          Object next = queue.remove();
+          sendLong(next instanceof Message message ? LazyMessage.of(message) : (LazyMessage) next);
+        }
+      }
+    }
+  }
+
+  @SuppressWarnings("unchecked") // The service has sent it as a reply.
+  private void sendShort(Message message) {
+    int bytes = MESSAGE_BYTES + message.getSerializedSize();
+    if (awaited == null && !call.isProbe()) {
+      awaited = call.account.take(Share.REPLIES, bytes, _ -> execute(this::granted));
+      isWaiting = !awaited.isGranted();
+    }
+    if (isWaiting) {
+      return;
+    }
+    if (awaited != null) {
+      heldSince = held.isEmpty() ? call.connection().second() : heldSince;
+      held.add(awaited);
+      awaited = null;
+    }
+    heldBytes += bytes;
+    delegate().sendMessage((A) queue.remove());
+  }
+
+  private void granted() {
+    isWaiting = false;
+    sendQueued();
+  }
+
+  /// gRPC has sent all that it got.
+  void grpcIsReady() {
+    held.forEach(Hold::close);
+    held.clear();
+    long bytes = heldBytes;
+    heldBytes = 0;
+    sent(bytes);
+    sendQueued();
+  }
+
+  private void sent(long bytes) {
+    long left = unsentBytes.addAndGet(-bytes);
+    // With 0 bytes, the call has just begun.
+    if ((bytes == 0 || left + bytes >= UNSENT_BYTES_MAX) && isReady()) {
+      onReady.run();
+    }
+  }
+
+  /// Whether gRPC has written all that it got, which a long message must not overtake. If not,
+  /// [#sendQueued] runs again later.
+  private boolean isAfterGrpc() {
+    if (!call.hasSentHeaders()) {
+      execute(this::sendQueued); // gRPC has queued a task for them.
+      return false;
+    }
+    return heldBytes == 0;
+  }
+
+  private void sendLong(LazyMessage message) {
+    if (message.length() > Integer.MAX_VALUE) {
+      call.end(
+          Status.RESOURCE_EXHAUSTED.withDescription(
+              "the reply has more than the 2 GiB that protobuf allows; read fewer keys at once"));
+      return;
+    }
+    if (sender == null) {
+      sender = new PieceSender(call.connection());
+    }
+    isInMessage = true;
+    sender.send(new LongReply(message));
+  }
+
+  private final class LongReply implements PieceSender.Reply {
+    private final int length;
+    private final LazyMessage.Reader reader;
+    private long left;
+
+    LongReply(LazyMessage message) {
+      this.length = (int) message.length();
+      this.reader = message.reader();
+      this.left = GrpcCalls.PREFIX_BYTES + message.length();
+    }
+
+    @Override
+    public int nextBytes() {
+      int wanted = Math.clamp(call.window(), PIECE_BYTES_MIN, PieceSender.PIECE_BYTES);
+      return (int) Math.min(left, wanted);
+    }
+
+    @Override
+    public ChannelFuture write(int bytes) {
+      ByteBuf piece = call.ctx.alloc().directBuffer(bytes, bytes);
+      if (left > length) {
+        piece.writeByte(0).writeInt(length);
+      }
+      reader.fill(piece);
+      left -= bytes;
+      return call.write(piece);
+    }
+
+    @Override
+    public void ended(boolean isSent) {
+      if (isSent) {
+        isInMessage = false;
+        sent(MESSAGE_BYTES + (long) length);
+        sendQueued();
+      } else {
+        call.end(Status.INTERNAL);
+      }
+    }
+  }
+
+  /// Whether a long message is being sent.
+  boolean isInMessage() {
+    return isInMessage;
+  }
+
+  boolean hasStalled() {
+    return (sender != null && sender.hasStalled(isStream()))
+        || (!held.isEmpty() && call.connection().all.isInTheWay(heldSince, true));
+  }
+
+  /// Returns all memory, because the stream is closed.
+  void release() {
+    isReleased = true;
+    queue.clear();
+    held.forEach(Hold::close);
+    held.clear();
+    if (awaited != null) {
+      awaited.close();
+    }
+    if (sender != null) {
+      sender.abort();
+    }
+  }
+}

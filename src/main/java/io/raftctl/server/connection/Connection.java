@@ -1,0 +1,105 @@
+package io.raftctl.server.connection;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.raftctl.server.connection.Connections.Place;
+import io.raftctl.service.budget.Budget.Account;
+import io.raftctl.service.budget.Budget.Hold;
+import org.jspecify.annotations.Nullable;
+
+/// One of the [Connections], as the code for its protocol sees it.
+public final class Connection {
+  /// A connection that has sent no request for this long counts as idle.
+  private static final int SILENT_SECONDS = 2;
+
+  final Connections all;
+  final Channel channel;
+  final boolean ofOperators;
+  Place place = Place.NONE;
+  @Nullable Hold hold;
+
+  private final Account account;
+  private final int openedSecond;
+  private boolean isBusy;
+  private boolean isMember;
+  private @Nullable Protocol protocol;
+
+  /// The code that reads the requests of a connection.
+  public interface Protocol {
+    /// Ends the requests and replies that have stalled. Called once a second while there are any.
+    void endStalled();
+
+    /// Tells the client, if the protocol can, that the node closes the connection.
+    default void sayGoodbye() {}
+  }
+
+  Connection(Connections all, Channel channel, boolean ofOperators) {
+    this.all = all;
+    this.channel = channel;
+    this.ofOperators = ofOperators;
+    this.account = all.budget().newAccount();
+    this.openedSecond = all.seconds();
+  }
+
+  public void speak(Protocol chosen) {
+    protocol = chosen;
+  }
+
+  /// The account for a request. A member passes on the requests of many clients, so each of them
+  /// has its own.
+  public Account account() {
+    return isMember ? all.budget().newAccount() : account;
+  }
+
+  /// Whether the connection may send requests other than health probes.
+  public boolean admit() {
+    return place == Place.GUEST ? all.admit(this) : place != Place.NONE;
+  }
+
+  /// From now on, the connection is never closed to make room.
+  void becomeMember() {
+    if (!isMember && place != Place.NONE) {
+      isMember = true;
+      all.move(this, place == Place.GUEST ? Place.MEMBER : place, hold);
+    }
+  }
+
+  /// @param busy whether a request is in progress
+  public void setBusy(boolean busy) {
+    isBusy = busy;
+    all.setIdle(this, !busy && !isMember);
+  }
+
+  /// The time for [#isInTheWay].
+  public int second() {
+    return all.seconds();
+  }
+
+  /// Whether a request that has made no progress since this second holds memory that others need.
+  public boolean isInTheWay(int stalledSince) {
+    return all.isInTheWay(stalledSince, false);
+  }
+
+  void passSecond() {
+    if (isBusy && protocol != null) {
+      protocol.endStalled();
+    } else if (second() - openedSecond == SILENT_SECONDS) {
+      setBusy(false);
+    }
+  }
+
+  void evict() {
+    if (protocol != null) {
+      protocol.sayGoodbye();
+    }
+    disconnect(channel);
+  }
+
+  /// Closes a connection without calling the `close` methods of its handlers. The handler of gRPC
+  /// would first end each stream as cancelled, and clients of etcd do not retry cancelled calls at
+  /// another node.
+  public static void disconnect(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var _ = first == null ? channel.close() : first.close();
+  }
+}

@@ -1,0 +1,428 @@
+package io.raftctl.server.connection;
+
+import io.grpc.Attributes;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.service.budget.Budget.Account;
+import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.Share;
+import io.raftctl.transport.grpc.Caller;
+import io.raftctl.transport.grpc.Channels;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of one connection of gRPC. It sees the frames of HTTP/2 before gRPC does, because gRPC
+/// keeps all that arrives, and shows a message only once it is complete.
+///
+/// A call takes its memory when its headers arrive, and a message when its length arrives. If there
+/// is none, the call ends with a status that clients retry. It cannot wait, because the client
+/// sends on, and to stop reading would also stop the calls that can return memory.
+@SuppressWarnings("FutureReturnValueIgnored") // A write that fails ends the connection.
+public final class GrpcCalls extends Http2FrameListenerDecorator implements Connection.Protocol {
+  /// The attribute of a connection that leads to its calls.
+  public static final Attributes.Key<GrpcCalls> KEY = Attributes.Key.create("calls");
+
+  /// The estimated memory of a call without its messages, and that of one that stays open.
+  private static final int CALL_BYTES = 2 << 10;
+
+  private static final int STREAM_BYTES = 5 << 10;
+
+  /// The estimated memory of a message that waits for the service, without its content.
+  private static final int MESSAGE_BYTES = 64;
+
+  /// Each message begins with a flag for compression and with its length.
+  static final int PREFIX_BYTES = 5;
+
+  private static final String PEERS = "/raftctl.v1.Peer/";
+  private static final String RELAY = "/raftctl.v1.Relay/";
+  private static final String ADMIN = "/raftctl.v1.Admin/";
+  private static final String PROBE = "/grpc.health.v1.Health/Check";
+  private static final int PROBE_BYTES_MAX = 1024;
+
+  private static final String BUSY = "the node has no memory left for this request; try again";
+  private static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription(BUSY);
+
+  /// For a stream that has begun. Clients resume it only after this status.
+  private static final Status INTERRUPTED = Status.UNAVAILABLE.withDescription(BUSY);
+
+  private static final Status NO_PLACE =
+      Status.RESOURCE_EXHAUSTED.withDescription("the node has too many connections; try again");
+  private static final Status TOO_SLOW =
+      Status.UNAVAILABLE.withDescription("the client has stopped sending or reading");
+
+  private final Connection connection;
+  private final Http2ConnectionHandler handler;
+  private final Http2Connection http2;
+  private final Http2Connection.PropertyKey key;
+  private final Set<String> lasting;
+  private final @Nullable SSLSession session;
+  private @Nullable Boolean isNode;
+
+  /// The call whose headers gRPC is handling.
+  private @Nullable Call starting;
+
+  /// A connection has one probe at a time that needs no memory.
+  private boolean isProbing;
+
+  /// Begins to look at the frames that arrive at this handler of gRPC.
+  ///
+  /// @param lasting the paths of the methods whose calls may stay open for long
+  /// @param session null for plain text
+  public GrpcCalls(
+      Connection connection,
+      Http2ConnectionHandler handler,
+      Set<String> lasting,
+      @Nullable SSLSession session) {
+    super(handler.decoder().frameListener());
+    this.connection = connection;
+    this.handler = handler;
+    this.http2 = handler.connection();
+    this.key = http2.newKey();
+    this.lasting = lasting;
+    this.session = session;
+    handler.decoder().frameListener(this);
+    http2.addListener(new Streams());
+    connection.speak(this);
+  }
+
+  /// The bytes that a client may send on a stream before the service has taken them. Several full
+  /// windows fit into the budget, so that a client is not refused only because it sends fast.
+  public static int windowBytes(Connections all) {
+    return Math.clamp(all.budget().limit(Share.REQUESTS) / 8, 64 << 10, Channels.WINDOW_BYTES);
+  }
+
+  /// The call that is starting; null if it is one of peers, which Raft itself limits.
+  @Nullable Call starting() {
+    return starting;
+  }
+
+  @Override
+  public void onHeadersRead(
+      ChannelHandlerContext ctx,
+      int id,
+      Http2Headers headers,
+      int dependency,
+      short weight,
+      boolean exclusive,
+      int padding,
+      boolean isLast)
+      throws Http2Exception {
+    Http2Stream stream = http2.stream(id);
+    String path = String.valueOf(headers.path());
+    if ((path.startsWith(PEERS) || path.startsWith(RELAY)) && isNode()) {
+      connection.becomeMember();
+    }
+    if (path.startsWith(PEERS) && isNode()) {
+      widenWindows(stream);
+    } else if (stream.getProperty(key) == null) {
+      Call call = new Call(ctx, stream, lasting.contains(path));
+      stream.setProperty(key, call);
+      Status refusal = call.admit(path, headers);
+      if (refusal != null) {
+        call.end(refusal);
+        return;
+      }
+      call.isReceiving = !isLast && !call.lasts;
+      starting = call;
+    }
+    try {
+      super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, isLast);
+    } finally {
+      starting = null;
+    }
+  }
+
+  /// Without TLS, every client may act as a node.
+  private boolean isNode() {
+    if (isNode == null) {
+      CertifiedName name = Caller.name(session);
+      isNode = session == null || (name != null && name.clients().isEmpty());
+    }
+    return isNode;
+  }
+
+  private void widenWindows(Http2Stream ofPeer) throws Http2Exception {
+    var windows = handler.decoder().flowController();
+    for (Http2Stream stream : List.of(http2.connectionStream(), ofPeer)) {
+      int missing = Channels.WINDOW_BYTES - windows.initialWindowSize(stream);
+      if (missing > 0) {
+        windows.incrementWindowSize(stream, missing);
+      }
+    }
+  }
+
+  @Override
+  public int onDataRead(
+      ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean isLast)
+      throws Http2Exception {
+    Call call = http2.stream(id).getProperty(key);
+    if (call != null && !call.receive(data, isLast)) {
+      call.end(call.hasDelivered ? INTERRUPTED : NO_MEMORY);
+      return data.readableBytes() + padding;
+    }
+    return super.onDataRead(ctx, id, data, padding, isLast);
+  }
+
+  @Override
+  public void endStalled() {
+    List<Call> stalled = new ArrayList<>();
+    try {
+      http2.forEachActiveStream(
+          stream -> {
+            if (stream.getProperty(key) instanceof Call call && call.hasStalled()) {
+              stalled.add(call);
+            }
+            return true;
+          });
+    } catch (Http2Exception e) {
+      throw new AssertionError("the visitor throws nothing", e);
+    }
+    stalled.forEach(call -> call.end(TOO_SLOW));
+  }
+
+  /// The client repeats the calls that the node has not seen on a new connection.
+  @Override
+  public void sayGoodbye() {
+    ChannelHandlerContext ctx = connection.channel.pipeline().context(handler);
+    if (ctx != null) {
+      int last = http2.remote().lastStreamCreated();
+      handler.goAway(
+          ctx, last, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
+      ctx.flush();
+    }
+  }
+
+  private final class Streams extends Http2ConnectionAdapter {
+    @Override
+    public void onStreamActive(Http2Stream stream) {
+      if (http2.numActiveStreams() == 1) {
+        connection.setBusy(true);
+      }
+    }
+
+    /// A call that the node has ended would keep its memory until the client ends it too. So the
+    /// stream is reset, as RFC 9113 suggests (§8.1).
+    @Override
+    public void onStreamHalfClosed(Http2Stream stream) {
+      if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL
+          && stream.getProperty(key) instanceof Call call) {
+        call.ctx.executor().execute(() -> call.reset(Http2Error.NO_ERROR));
+      }
+    }
+
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      if (stream.getProperty(key) instanceof Call call) {
+        call.release();
+      }
+      if (http2.numActiveStreams() == 0) {
+        connection.setBusy(false);
+      }
+    }
+  }
+
+  /// One call of a client, from its headers until its stream is closed.
+  final class Call {
+    final ChannelHandlerContext ctx;
+    final Account account = connection.account();
+
+    /// Whether the call may stay open for long.
+    final boolean lasts;
+
+    @Nullable CallReplies<?, ?> replies;
+
+    private final Http2Stream stream;
+    private @Nullable Hold hold;
+    private boolean isProbe;
+
+    /// The memory of the messages that have begun to arrive, and that are still in use.
+    private final Queue<Hold> messages = new ArrayDeque<>(1);
+
+    /// The bytes of the next prefix that have arrived, and their number.
+    private long prefix;
+
+    private int prefixBytes;
+
+    /// The bytes of the current message that have not arrived.
+    private long missing;
+
+    /// Whether the client has begun to send something, and has not finished.
+    private boolean isReceiving;
+
+    private int receivedSecond = connection.second();
+    private boolean hasDelivered;
+
+    Call(ChannelHandlerContext ctx, Http2Stream stream, boolean lasts) {
+      this.ctx = ctx;
+      this.stream = stream;
+      this.lasts = lasts;
+    }
+
+    Connection connection() {
+      return connection;
+    }
+
+    boolean hasSentHeaders() {
+      return stream.isHeadersSent();
+    }
+
+    boolean isProbe() {
+      return isProbe;
+    }
+
+    /// @return null, or the reason for a refusal
+    private @Nullable Status admit(String path, Http2Headers headers) {
+      if (path.equals(PROBE) && !isProbing) {
+        isProbing = true;
+        isProbe = true;
+        return null;
+      }
+      // Nodes ask each other for their status, and for changes of the members.
+      if (!connection.admit() && !(path.startsWith(ADMIN) && isNode())) {
+        return NO_PLACE;
+      }
+      long bytes = lasts ? STREAM_BYTES : CALL_BYTES;
+      for (Map.Entry<CharSequence, CharSequence> header : headers) {
+        bytes += header.getValue().length();
+      }
+      hold = account.tryTake(lasts ? Share.STREAMS : Share.REQUESTS, bytes);
+      return hold == null ? NO_MEMORY : null;
+    }
+
+    /// Takes the memory for the messages that begin in this data; false if there is none.
+    private boolean receive(ByteBuf data, boolean isLast) {
+      int at = data.readerIndex();
+      while (at < data.writerIndex()) {
+        if (missing > 0) {
+          int count = (int) Math.min(missing, data.writerIndex() - at);
+          missing -= count;
+          at += count;
+        } else {
+          prefix = prefix << 8 | data.getUnsignedByte(at++);
+          if (++prefixBytes == PREFIX_BYTES && !beginMessage()) {
+            return false;
+          }
+        }
+      }
+      receivedSecond = connection.second();
+      isReceiving = !isLast && (!lasts || missing > 0);
+      return true;
+    }
+
+    private boolean beginMessage() {
+      missing = prefix & 0xffff_ffffL;
+      prefixBytes = 0;
+      if (isProbe && !hasDelivered && missing <= PROBE_BYTES_MAX) {
+        return true;
+      }
+      // gRPC refuses a message that is too large, and says so.
+      return missing > Channels.INBOUND_BYTES_MAX || take(MESSAGE_BYTES + missing);
+    }
+
+    private boolean take(long bytes) {
+      Hold taken = account.tryTake(Share.REQUESTS, bytes);
+      return taken != null && messages.add(taken);
+    }
+
+    /// The service has got the next message. A short call keeps its memory until the end, because
+    /// the request is still in use. Services of streams limit their requests in progress.
+    void delivered() {
+      hasDelivered = true;
+      if (lasts && !messages.isEmpty()) {
+        messages.remove().close();
+      }
+    }
+
+    private boolean hasStalled() {
+      boolean isLate = connection.second() - receivedSecond >= Connections.STALL_SECONDS_MAX;
+      return (isReceiving && (isLate || connection.isInTheWay(receivedSecond)))
+          || (replies != null && replies.hasStalled());
+    }
+
+    /// The bytes that the client takes now.
+    int window() {
+      var windows = handler.encoder().flowController();
+      return Math.min(windows.windowSize(stream), windows.windowSize(http2.connectionStream()));
+    }
+
+    /// Sends a part of a message, past gRPC.
+    ChannelFuture write(ByteBuf piece) {
+      ChannelFuture written =
+          handler.encoder().writeData(ctx, stream.id(), piece, 0, false, ctx.newPromise());
+      handler.flush(ctx);
+      return written;
+    }
+
+    /// Ends the call at once. To its service, it looks as if the client had cancelled it.
+    void end(Status status) {
+      if (stream.state() == Http2Stream.State.CLOSED) {
+        return;
+      }
+      // A status cannot overtake the rest of a reply. Clients resume a stream after this reset.
+      boolean canExplain =
+          stream.state().localSideOpen()
+              && !handler.encoder().flowController().hasFlowControlled(stream)
+              && (replies == null || !replies.isInMessage());
+      try {
+        listener.onRstStreamRead(ctx, stream.id(), Http2Error.CANCEL.code());
+      } catch (Http2Exception e) {
+        handler.onError(ctx, false, e);
+      }
+      if (canExplain) {
+        handler
+            .encoder()
+            .writeHeaders(ctx, stream.id(), trailers(status), 0, true, ctx.newPromise());
+      }
+      reset(canExplain ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
+    }
+
+    private Http2Headers trailers(Status status) {
+      Http2Headers trailers = new DefaultHttp2Headers();
+      if (!stream.isHeadersSent()) {
+        trailers.status("200").set("content-type", "application/grpc");
+      }
+      return trailers
+          .setInt("grpc-status", status.getCode().value())
+          .set("grpc-message", String.valueOf(status.getDescription()));
+    }
+
+    private void reset(Http2Error error) {
+      if (stream.state() != Http2Stream.State.CLOSED) {
+        handler.resetStream(ctx, stream.id(), error.code(), ctx.newPromise());
+        stream.close(); // Netty would wait until the client has read the frame.
+      }
+      handler.flush(ctx);
+    }
+
+    private void release() {
+      isProbing &= !isProbe;
+      if (hold != null) {
+        hold.close();
+      }
+      messages.forEach(Hold::close);
+      messages.clear();
+      if (replies != null) {
+        replies.release();
+      }
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.raftctl.server.connection;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.WireFormat;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A message of protobuf whose length is known, and whose bytes are produced while they are sent.
+///
+/// The bytes of a message are those of its fields, one after the other and in any order. So a
+/// message can be put together from parts, and a list can make each element when it is needed.
+public final class LazyMessage {
+  /// A message up to this size is encoded in one step.
+  private static final int WHOLE_BYTES_MAX = 8 << 10;
+
+  private final long length;
+  private final Iterable<LazyMessage> parts;
+
+  /// The bytes before those of the parts.
+  private final @Nullable Supplier<ByteBuffer> head;
+
+  private LazyMessage(
+      long length, @Nullable Supplier<ByteBuffer> head, Iterable<LazyMessage> parts) {
+    this.length = length;
+    this.head = head;
+    this.parts = parts;
+  }
+
+  /// The same bytes as those of this message. Its long values are never copied as a whole.
+  public static LazyMessage of(Message message) {
+    if (message.getSerializedSize() <= WHOLE_BYTES_MAX) {
+      return whole(message);
+    }
+    Iterable<LazyMessage> fields = () -> fieldsOf(message).iterator();
+    return new LazyMessage(message.getSerializedSize(), null, fields);
+  }
+
+  private static LazyMessage whole(MessageLite message) {
+    Supplier<ByteBuffer> bytes = () -> ByteBuffer.wrap(message.toByteArray());
+    return new LazyMessage(message.getSerializedSize(), bytes, List.of());
+  }
+
+  private static List<LazyMessage> fieldsOf(Message message) {
+    List<LazyMessage> fields = new ArrayList<>();
+    message.getAllFields().forEach((field, value) -> fields.add(fieldOf(message, field, value)));
+    fields.add(whole(message.getUnknownFields()));
+    return fields;
+  }
+
+  private static LazyMessage fieldOf(Message message, FieldDescriptor field, Object value) {
+    List<?> values = field.isRepeated() ? (List<?>) value : List.of(value);
+    return switch (field.getType()) {
+      case MESSAGE -> repeated(field.getNumber(), values, inner -> of((Message) inner));
+      case BYTES -> repeated(field.getNumber(), values, bytes -> ofBytes((ByteString) bytes));
+      default -> whole(message.newBuilderForType().setField(field, value).buildPartial());
+    };
+  }
+
+  private static LazyMessage ofBytes(ByteString bytes) {
+    return new LazyMessage(bytes.size(), bytes::asReadOnlyByteBuffer, List.of());
+  }
+
+  /// The message that has the fields of this one and of the other one.
+  public LazyMessage and(LazyMessage other) {
+    return new LazyMessage(length + other.length, null, List.of(this, other));
+  }
+
+  /// The message that has this one as its only field.
+  public LazyMessage asField(int number) {
+    int headBytes =
+        CodedOutputStream.computeTagSize(number) + CodedOutputStream.computeUInt64SizeNoTag(length);
+    return new LazyMessage(headBytes + length, () -> fieldHead(number, headBytes), List.of(this));
+  }
+
+  private ByteBuffer fieldHead(int number, int headBytes) {
+    byte[] bytes = new byte[headBytes];
+    try {
+      CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+      out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt64NoTag(length);
+    } catch (IOException e) {
+      throw new AssertionError("the array has the computed size", e);
+    }
+    return ByteBuffer.wrap(bytes);
+  }
+
+  /// The message with one repeated field.
+  ///
+  /// @param values must not change
+  /// @param element called twice for each value: now for the length, and later for the bytes
+  public static <T> LazyMessage repeated(
+      int number, List<T> values, Function<? super T, LazyMessage> element) {
+    Function<T, LazyMessage> field = value -> element.apply(value).asField(number);
+    long length = values.stream().mapToLong(value -> field.apply(value).length).sum();
+    return new LazyMessage(length, null, () -> values.stream().map(field).iterator());
+  }
+
+  public long length() {
+    return length;
+  }
+
+  /// Produces the bytes once.
+  Reader reader() {
+    return new Reader(this);
+  }
+
+  /// A position in the bytes of a message.
+  static final class Reader {
+    private final Deque<Iterator<LazyMessage>> open = new ArrayDeque<>();
+    private ByteBuffer current = ByteBuffer.allocate(0);
+
+    private Reader(LazyMessage message) {
+      open.push(List.of(message).iterator());
+    }
+
+    /// Fills the buffer. The message must have that many bytes left.
+    void fill(ByteBuf target) {
+      while (target.isWritable()) {
+        if (current.hasRemaining()) {
+          int count = Math.min(current.remaining(), target.writableBytes());
+          target.writeBytes(current.slice(current.position(), count));
+          current.position(current.position() + count);
+        } else if (open.element().hasNext()) {
+          LazyMessage next = open.element().next();
+          current = next.head == null ? current : next.head.get();
+          open.push(next.parts.iterator());
+        } else {
+          open.pop();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,15 @@
+/// Makes connections, requests and replies draw on the node's budget.
+///
+/// ```
+///   Connections --> Connection --+--> HttpConnection (in server.http)
+///   who gets in     one client   +--> GrpcCalls ------> CallReplies --> LazyMessage
+///                                     what arrives      what leaves     encoded piece by piece
+///                       both protocols send long replies through a PieceSender
+/// ```
+///
+/// Read [Connections] first, then [GrpcCalls]. The thread that serves the sockets owns all state.
+/// The package knows no service and no route: it counts bytes, and looks at the names of methods.
+@NullMarked
+package io.raftctl.server.connection;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,27 @@
+package io.raftctl.server.http;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// The target of a [RouteResponse.Stream]. Each write is one chunk of HTTP, unless a longer chunk
+/// has begun.
+public abstract class ResponseBody extends OutputStream {
+  /// Makes the next writes one chunk, so that a long chunk is never in memory as a whole.
+  ///
+  /// @param length the sum of these writes, at least 1
+  public static void beginChunk(OutputStream target, long length) {
+    if (target instanceof ResponseBody body) {
+      body.beginChunk(length);
+    }
+  }
+
+  abstract void beginChunk(long length);
+
+  @Override
+  public abstract void write(byte[] bytes, int from, int length) throws IOException;
+
+  @Override
+  public void write(int b) throws IOException {
+    write(new byte[] {(byte) b}, 0, 1);
+  }
+}
