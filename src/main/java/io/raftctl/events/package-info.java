@@ -8,7 +8,7 @@
 ///
 /// Read [io.raftctl.events.Event] first, then [io.raftctl.events.NodeEvents], which compares a node
 /// with its last reported state. The thread of the loop creates small records only;
-/// [io.raftctl.events.EventJson] makes text of them, on any other thread. `docs/test/page.md`
+/// [io.raftctl.events.EventJson] makes text of them, on any other thread. `docs/test/events.md`
 /// describes the format. A simulation reports all events, a real node those that
 /// [io.raftctl.events.LiveChoice] chooses.
 ///

@@ -52,15 +52,6 @@ public final class RequestFormat {
     return command.length > 0 && command[0] == 0;
   }
 
-  /// The kind and the fields of a request, for messages about a fault.
-  public static String describe(byte[] command) {
-    try {
-      return decode(command).toString();
-    } catch (IOException e) {
-      return "an unreadable request";
-    }
-  }
-
   public static byte[] encode(Request request) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
