@@ -239,8 +239,10 @@ public record NodeReport(
     }
     if (details.memoryFull) {
       lines.add(
-          "memory of %s: it is full or at its quota; the node takes at most commands that free some, such as deletions"
-              .formatted(id));
+          "memory of "
+              + id
+              + ": it is full or at its quota; the node takes at most commands that free some, such"
+              + " as deletions");
     }
     if (details.awaitedTerms != null) {
       lines.add(
@@ -256,7 +258,8 @@ public record NodeReport(
     }
     if (!details.undropped.isEmpty()) {
       lines.add(
-          "node %s does not drop the packets of nodes %s yet; their links are cut inside the process"
+          ("node %s does not drop the packets of nodes %s yet;"
+                  + " their links are cut inside the process")
               .formatted(id, String.join(", ", details.undropped)));
     }
     if (!details.program.isEmpty()) {

@@ -73,6 +73,10 @@ public record Problem(
     return new Problem(code, message, hint, request, leader, leaderAddress);
   }
 
+  public Problem withCode(ErrorCode other) {
+    return new Problem(other, message, hint, requestId, leader, leaderAddress);
+  }
+
   /// The same problem with this hint, if it has none of its own.
   public Problem orHint(String other) {
     return hint.isEmpty()

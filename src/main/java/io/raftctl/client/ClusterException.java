@@ -5,7 +5,7 @@ import io.raftctl.api.Problem;
 
 /// A request to a cluster, or an action on one, has failed. The command line reports it and turns
 /// its code into an exit code.
-public sealed class ClusterException extends Exception permits RetryableException {
+public sealed class ClusterException extends Exception permits AttemptException {
   private static final long serialVersionUID = 1L;
 
   private final transient Problem problem;
@@ -38,6 +38,15 @@ public sealed class ClusterException extends Exception permits RetryableExceptio
 
   public static ClusterException indeterminate(String message, String hint) {
     return new ClusterException(new Problem(ErrorCode.INDETERMINATE, message, hint));
+  }
+
+  /// The same error; if its outcome is unknown, with the question that is open.
+  ///
+  /// @param question such as "whether the members change"
+  public ClusterException ifUnknown(String question, String hint) {
+    return problem.code() == ErrorCode.INDETERMINATE
+        ? indeterminate(question + " is unknown: " + problem.message(), hint)
+        : this;
   }
 
   public Problem problem() {

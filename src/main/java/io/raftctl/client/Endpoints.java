@@ -1,10 +1,9 @@
 package io.raftctl.client;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
-import io.raftctl.client.wire.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param slow the factor by which requests to a local cluster take longer if it was started with
 ///   `--slow`; else 1
 /// @param directory the current directory if no source named an address; otherwise null
-public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable Path directory) {
+public record Endpoints(List<Address> all, String source, int slow, @Nullable Path directory) {
   /// The file that a local cluster leaves in its directory while it runs.
   public static final String CLUSTER_FILE = "cluster.json";
 
@@ -32,7 +31,7 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
   public static final String VARIABLE = "RAFTCTL_ENDPOINTS";
 
   /// The address of a node with default settings.
-  public static final Endpoint DEFAULT = new Endpoint("127.0.0.1", 8080);
+  public static final Address DEFAULT = new Address("127.0.0.1", 8080);
 
   /// Passes the endpoints from the prompt of a local cluster to the commands that it runs. A shell
   /// cannot export a name with dots, so messages do not need to explain this variable.
@@ -56,7 +55,7 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
   }
 
   /// Endpoints of a cluster at the usual speed.
-  public Endpoints(List<Endpoint> all, String source) {
+  public Endpoints(List<Address> all, String source) {
     this(all, source, 1, null);
   }
 
@@ -99,9 +98,8 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
   }
 
   /// The problem, with a hint about the source of the endpoints if it has no hint of its own.
-  Problem helped(Problem problem) {
-    return helped(
-        problem,
+  public Problem helped(Problem problem) {
+    return problem.orHint(
         switch (source) {
           case DEFAULT_SOURCE -> nameOne();
           case PROMPT_SOURCE -> "see 'status'";
@@ -126,14 +124,14 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
             ? String.join(", ", messages)
             : "none of the %d addresses gave a valid answer; the last error: %s"
                 .formatted(all.size(), last.message());
-    return helped(
-        new Problem(last.code(), message, last.hint()),
-        switch (source) {
-          case DEFAULT_SOURCE -> nameOne();
-          case PROMPT_SOURCE -> "'start all' starts the nodes that do not run";
-          case OPTION_SOURCE -> "check that the nodes run, and that -e has their addresses";
-          default -> "check that the nodes run, and that " + source + " has their addresses";
-        });
+    return new Problem(last.code(), message, last.hint())
+        .orHint(
+            switch (source) {
+              case DEFAULT_SOURCE -> nameOne();
+              case PROMPT_SOURCE -> "'start all' starts the nodes that do not run";
+              case OPTION_SOURCE -> "check that the nodes run, and that -e has their addresses";
+              default -> "check that the nodes run, and that " + source + " has their addresses";
+            });
   }
 
   /// @param silent the number of endpoints without any answer
@@ -173,17 +171,10 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
         + " ls' lists the addresses of local clusters";
   }
 
-  /// The problem with this hint, if it has none of its own.
-  static Problem helped(Problem problem, String hint) {
-    return problem.hint().isEmpty()
-        ? new Problem(problem.code(), problem.message(), hint)
-        : problem;
-  }
-
   /// The addresses as `-e` takes them.
   @Override
   public String toString() {
-    return all.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+    return all.stream().map(Address::toString).collect(Collectors.joining(","));
   }
 
   /// As [#parse(List, String)] with one list.
@@ -194,10 +185,10 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
   /// @param lists each holds HOST:PORT, or several as [#elements] splits them
   /// @throws IllegalArgumentException if an element is not HOST:PORT; the message names the source
   public static Endpoints parse(List<String> lists, String source) {
-    List<Endpoint> all = new ArrayList<>();
+    List<Address> all = new ArrayList<>();
     for (String element : lists.stream().flatMap(list -> elements(list).stream()).toList()) {
       try {
-        all.add(Endpoint.parse(element));
+        all.add(Address.parseEndpoint(element));
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(source + ": " + e.getMessage(), e);
       }
@@ -224,18 +215,15 @@ public record Endpoints(List<Endpoint> all, String source, int slow, @Nullable P
   /// @param running whether to leave out nodes that were stopped
   private static @Nullable Endpoints ofClusterFile(Path file, boolean running) throws IOException {
     JsonObject cluster = Json.object(Files.readAllBytes(file));
-    JsonArray nodes = cluster == null ? null : cluster.getArray("nodes");
-    if (cluster == null
-        || nodes == null
-        || !nodes.stream().allMatch(JsonObject.class::isInstance)) {
+    List<JsonObject> nodes = cluster == null ? null : Json.objects(cluster, "nodes");
+    if (cluster == null || nodes == null) {
       return null;
     }
-    List<Endpoint> all = new ArrayList<>();
-    for (Object element : nodes) {
-      JsonObject node = (JsonObject) element;
+    List<Address> all = new ArrayList<>();
+    for (JsonObject node : nodes) {
       try {
         if (!running || node.isNumber("pid")) {
-          all.add(Endpoint.parse(node.getString("address", "")));
+          all.add(Address.parseEndpoint(node.getString("address", "")));
         }
       } catch (IllegalArgumentException e) {
         throw new IOException(file + ": " + e.getMessage(), e);

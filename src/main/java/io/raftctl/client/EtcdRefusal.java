@@ -1,44 +1,59 @@
 package io.raftctl.client;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
+import org.jspecify.annotations.Nullable;
 
 /// Translates the errors of etcd's JSON gateway (docs/use/etcd.md).
-final class EtcdRefusal {
+public final class EtcdRefusal {
   private EtcdRefusal() {}
 
-  /// The error of a request that may safely arrive twice.
-  ///
+  /// The error of a request that may safely arrive twice; null if the JSON is no such error.
+  public static @Nullable Problem of(JsonObject json) {
+    JsonObject ofStream = json.getObject("error"); // The error of a stream has another form.
+    JsonObject error = ofStream == null ? json : ofStream;
+    Long code = Json.number(error, ofStream == null ? "code" : "grpc_code");
+    return code == null ? null : of(code.intValue(), error.getString("message", ""));
+  }
+
   /// @param code the status code of gRPC
-  static ClusterException of(int code, String text) {
-    String message =
-        text.replaceFirst("^(rpc error: code = [A-Za-z]+ desc = )?etcdserver: (mvcc: )?", "");
+  private static Problem of(int code, String text) {
+    String message = withoutPrefix(text);
     return switch (code) {
-      case 3 ->
-          new ClusterException(
-              new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests"));
+      case 3 -> new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests");
       case 4, 14 ->
           message.startsWith("not capable") // A member of an earlier release prevents it.
-              ? new ClusterException(new Problem(ErrorCode.NOT_FOUND, message, ""))
-              : new RetryableException(message, "", null);
-      case 5, 9 -> ClusterException.negative(message, "");
-      case 8 -> new ClusterException(new Problem(ErrorCode.TOO_LARGE, message, ""));
+              ? new Problem(ErrorCode.NOT_FOUND, message, "")
+              : Problem.unavailable(message, "");
+      case 5, 9 -> new Problem(ErrorCode.NEGATIVE, message, "");
+      case 8 -> new Problem(ErrorCode.TOO_LARGE, message, "");
       case 11 ->
           message.contains("compacted")
-              ? ClusterException.negative("the revision was compacted", "read a newer revision")
-              : ClusterException.negative(
-                  "the revision does not exist yet", "use --revision 0 for the newest");
-      case 7, 16 -> denied(message);
-      default -> ClusterException.local(message, "check the node with 'raftctl status'");
+              ? new Problem(
+                  ErrorCode.NEGATIVE, "the revision was compacted", "read a newer revision")
+              : new Problem(
+                  ErrorCode.NEGATIVE,
+                  "the revision does not exist yet",
+                  "use --revision 0 for the newest");
+      case 7, 16 -> denied(text);
+      default -> new Problem(ErrorCode.FAILED, message, "check the node with 'raftctl status'");
     };
   }
 
   /// Adds a hint, because etcd's message does not say which permission is missing.
-  private static ClusterException denied(String message) {
+  public static Problem denied(String text) {
+    String message = withoutPrefix(text);
     return message.equals("permission denied")
-        ? ClusterException.denied(
+        ? new Problem(
+            ErrorCode.DENIED,
             "this certificate or token does not allow the request",
             "use another one, or keys that begin with its prefix")
-        : ClusterException.denied(message, "see 'raftctl token --help'");
+        : new Problem(ErrorCode.DENIED, message, "see 'raftctl token --help'");
+  }
+
+  private static String withoutPrefix(String text) {
+    return text.replaceFirst("^(rpc error: code = [A-Za-z]+ desc = )?etcdserver: (mvcc: )?", "");
   }
 }

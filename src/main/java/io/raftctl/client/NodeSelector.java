@@ -1,7 +1,10 @@
 package io.raftctl.client;
 
+import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Role;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +20,29 @@ public interface NodeSelector {
 
   /// How long to wait for a leader. By then, an election is usually over.
   Duration LEADER_WAIT = Duration.ofSeconds(2);
+
+  /// The nodes of a status.
+  static NodeSelector of(ClusterStatus status) {
+    return new NodeSelector() {
+      @Override
+      public List<String> ids() {
+        return status.ids();
+      }
+
+      @Override
+      public Optional<String> leaderId() {
+        return Optional.ofNullable(status.leader());
+      }
+
+      @Override
+      public Optional<String> followerId() {
+        return status.reports().stream()
+            .filter(node -> node.nodeRole() == Role.FOLLOWER && !node.blocked())
+            .map(NodeReport::id)
+            .findFirst();
+      }
+    };
+  }
 
   /// The ids of all nodes.
   List<String> ids();

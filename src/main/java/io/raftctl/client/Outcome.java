@@ -1,8 +1,10 @@
 package io.raftctl.client;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import org.jspecify.annotations.Nullable;
 
 /// The outcome of a command.
 public sealed interface Outcome {
@@ -16,7 +18,19 @@ public sealed interface Outcome {
   /// @param ok false for a negative reply, such as "not found"
   /// @param reply the reply of the state machine
   record Done(RequestId requestId, long index, long term, boolean ok, String reply)
-      implements Outcome {}
+      implements Outcome {
+    /// Null if the JSON is not such an answer.
+    static @Nullable Done of(RequestId id, JsonObject json) {
+      return json.isNumber("index") && json.isBoolean("ok") && json.isString("reply")
+          ? new Done(
+              id,
+              json.getLong("index"),
+              json.getLong("term"),
+              json.getBoolean("ok"),
+              json.getString("reply", ""))
+          : null;
+    }
+  }
 
   /// Certainly not applied, now or later. The code of the problem names the reason, such as
   /// [ErrorCode#UNAVAILABLE].
@@ -39,6 +53,17 @@ public sealed interface Outcome {
 
   /// The cluster's answer to the question whether a request was applied.
   sealed interface RequestStatus {
+    /// Null if the JSON is not such an answer.
+    static @Nullable RequestStatus of(RequestId id, JsonObject json) {
+      return switch (json.getString("state", "")) {
+        case "applied" -> Done.of(id, json) instanceof Done first ? new Applied(first) : null;
+        case "cancelled" -> new Cancelled(json.getLong("index"), json.getLong("term"));
+        case "not-applied" -> new NotYetApplied(json.getLong("asOf"));
+        case "forgotten" -> new Forgotten(json.getLong("asOf"));
+        default -> null;
+      };
+    }
+
     /// It was applied, and this was its first outcome.
     record Applied(Done first) implements RequestStatus {}
 

@@ -19,8 +19,8 @@ public record StaleReply(
     long commitIndex,
     @Nullable Long leaderSilentMillis) {
   /// Null if the JSON is not such an object.
-  static @Nullable StaleReply of(@Nullable JsonObject json) {
-    if (json == null || !json.isBoolean("ok") || !json.isString("reply")) {
+  static @Nullable StaleReply of(JsonObject json) {
+    if (!json.isBoolean("ok") || !json.isString("reply")) {
       return null;
     }
     return new StaleReply(

@@ -1,144 +1,223 @@
 package io.raftctl.client;
 
-import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
+import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.Exchange;
+import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
-import io.raftctl.client.wire.Deadline;
-import io.raftctl.client.wire.Endpoint;
-import io.raftctl.client.wire.Poll;
+import io.raftctl.client.logic.Failure;
+import io.raftctl.client.logic.LeaderSearch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Queries the endpoints until a deadline.
-final class Survey {
+/// Sends the same request to several nodes at once, and takes the answers as they arrive. The
+/// static methods choose a node in this way.
+final class Survey<T> implements AutoCloseable {
   /// A node gets this long to answer before another one is asked as well.
   private static final Duration HEDGE = Duration.ofMillis(300);
 
-  /// The maximum wait for a better view than the first one, once all endpoints are asked. A node
+  /// The maximum wait for a better status than the first one, once all endpoints are asked. A node
   /// that is 400 ms away answers up to 2 s later than a near one: a new connection with TLS takes
   /// three round trips, and its own requests to other nodes take another one.
-  private static final Duration BETTER_VIEW_MAX = Duration.ofMillis(2500);
+  private static final Duration BETTER_STATUS_MAX = Duration.ofMillis(2500);
 
-  private final Endpoints endpoints;
+  /// The time after which a node without an answer to requests for its status counts as frozen.
+  private static final Duration FROZEN_AFTER = Duration.ofSeconds(2);
+
+  /// The number of these requests, which are sent at regular intervals. One may fail because a
+  /// single packet was lost.
+  private static final int FROZEN_REQUESTS = 4;
+
+  private record Arrival(Address node, Exchange.Result result) {}
+
+  /// Either the value or the failure is null.
+  private record Reply<T>(Address node, @Nullable T value, @Nullable Failure failure) {}
+
+  private final String path;
+  private final NodeClient.Parser<T> parser;
   private final Deadline deadline;
+  private final List<Exchange> started = new ArrayList<>();
+  private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
+  private final List<Problem> problems = new ArrayList<>();
+  private int pending;
 
-  /// The problem of each endpoint whose request has failed.
-  private final List<Problem> reasons = new ArrayList<>();
-
-  Survey(Endpoints endpoints, Deadline deadline) {
-    this.endpoints = endpoints;
+  private Survey(String path, NodeClient.Parser<T> parser, Deadline deadline) {
+    this.path = path;
+    this.parser = parser;
     this.deadline = deadline;
   }
 
-  /// The first conclusive view, or else the best one by the deadline or an interrupt, or after a
-  /// shorter wait for the other endpoints.
-  ///
-  /// Queries one node, whose answer is usually enough, and another one whenever an answer is late,
-  /// not conclusive, or from release 0.1.0.
-  ClusterView view() throws ClusterException {
-    ClusterView best = null;
-    Deadline end = deadline;
-    List<Endpoint> rest = new ArrayList<>(endpoints.all());
-    try (Poll poll = new Poll("/v1/cluster", deadline)) {
-      poll.ask(rest.removeFirst());
-      while (poll.pending() > 0 && !end.isOver()) {
-        boolean isEnough = best != null && best.isConclusive();
-        Poll.Reply reply = poll.next(rest.isEmpty() && !isEnough ? end.remaining() : HEDGE);
-        if (reply == null && Thread.currentThread().isInterrupted()) {
-          break;
-        }
-        ClusterView view = reply == null ? null : viewOf(reply);
-        if (view != null && view.isConclusive() && !view.isOfFirstRelease()) {
-          return view;
-        }
-        if (reply == null && isEnough && rest.isEmpty()) {
-          break;
-        }
-        best = view != null && (best == null || view.isBetterThan(best)) ? view : best;
-        if (!rest.isEmpty()) {
-          poll.ask(rest.removeFirst());
-        }
-        if (rest.isEmpty() && best != null && end.equals(deadline)) {
-          end = deadline.atMost(BETTER_VIEW_MAX);
+  private static Survey<NodeReport> ofNodes(List<Address> nodes, Deadline deadline) {
+    Survey<NodeReport> survey = new Survey<>("/v1/status", NodeClient::report, deadline);
+    nodes.forEach(survey::ask);
+    return survey;
+  }
+
+  /// @param cluster the id of the cluster; empty if it is not known
+  static LeaderSearch.Result leader(Endpoints endpoints, String cluster, Deadline deadline) {
+    LeaderSearch search = new LeaderSearch(endpoints.all(), cluster);
+    try (var survey = ofNodes(endpoints.all(), deadline.atMost(LeaderSearch.TIME_MAX))) {
+      while (!search.isOver() && survey.next(search.waitMax()) instanceof Reply<NodeReport> reply) {
+        if (reply.value != null) {
+          search.answered(reply.node, reply.value);
+        } else if (reply.failure != null) {
+          search.failed(reply.failure);
         }
       }
     }
-    if (best == null) {
-      throw unanswered();
-    }
-    return best;
+    return search.result();
   }
 
-  /// The answering endpoint with the highest commit index, or null. Usually no node has a higher
-  /// one than the leader, so the leader's answer shortens the wait for the others.
-  ///
-  /// @param failed endpoints that are not asked
-  @Nullable Endpoint furthest(Set<Endpoint> failed) {
-    Endpoint furthest = null;
+  /// The first endpoint whose node is `wanted`.
+  static Address first(Endpoints endpoints, Predicate<NodeReport> wanted, Deadline deadline)
+      throws ClusterException {
+    try (var survey = ofNodes(endpoints.all(), deadline)) {
+      while (survey.next(deadline.remaining()) instanceof Reply<NodeReport> reply) {
+        if (reply.value != null && wanted.test(reply.value)) {
+          return reply.node;
+        }
+      }
+      throw survey.unanswered(endpoints);
+    }
+  }
+
+  /// The answering node with the highest commit index, or null. Usually no node has a higher one
+  /// than the leader, so the leader's answer shortens the wait for the others.
+  static @Nullable Address furthest(List<Address> nodes, Deadline deadline) {
+    Address furthest = null;
     long most = -1;
-    boolean led = false;
-    try (Poll poll = new Poll("/v1/status", deadline)) {
-      endpoints.all().stream().filter(it -> !failed.contains(it)).forEach(poll::ask);
-      while (poll.pending() > 0) {
-        Poll.Reply reply = poll.next(led ? HEDGE : deadline.remaining());
-        if (reply == null) {
-          break;
+    Duration wait = deadline.remaining();
+    try (var survey = ofNodes(nodes, deadline)) {
+      while (survey.next(wait) instanceof Reply<NodeReport> reply) {
+        if (reply.value != null && reply.value.commitIndex() > most) {
+          most = reply.value.commitIndex();
+          furthest = reply.node;
         }
-        NodeView node = nodeOf(reply);
-        Long commitIndex = node == null ? null : node.commitIndex();
-        if (commitIndex != null && commitIndex > most) {
-          most = commitIndex;
-          furthest = reply.endpoint();
-        }
-        led |= node != null && node.hasRole("leader");
+        wait = reply.value != null && reply.value.leads() ? HEDGE : wait;
       }
     }
     return furthest;
   }
 
-  /// The first endpoint whose node is `wanted`.
-  Endpoint find(Predicate<NodeView> wanted) throws ClusterException {
-    try (Poll poll = new Poll("/v1/status", deadline)) {
-      endpoints.all().forEach(poll::ask);
-      while (poll.pending() > 0) {
-        Poll.Reply reply = poll.next(deadline.remaining());
-        if (reply == null) {
-          break;
-        }
-        NodeView node = nodeOf(reply);
-        if (node != null && wanted.test(node)) {
-          return reply.endpoint();
+  /// Whether the node answers one of several requests for its status.
+  static boolean answers(Address node) {
+    try (var survey = ofNodes(List.of(), Deadline.after(FROZEN_AFTER))) {
+      for (int sent = 0; sent < FROZEN_REQUESTS; sent++) {
+        survey.ask(node);
+        Reply<NodeReport> reply = survey.next(FROZEN_AFTER.dividedBy(FROZEN_REQUESTS));
+        if (reply != null && (reply.failure == null || reply.failure.answered())) {
+          return true;
         }
       }
+      return false;
     }
-    throw unanswered();
   }
 
-  private ClusterException unanswered() {
+  /// The first conclusive status, or else the best one by the deadline or an interrupt, or after a
+  /// shorter wait for the other endpoints.
+  ///
+  /// Queries one node, whose answer is usually enough, and another one whenever an answer is late,
+  /// not conclusive, or from release 0.1.0, which leaves out the newer fields of the other nodes.
+  static ClusterStatus status(Endpoints endpoints, Deadline deadline) throws ClusterException {
+    ClusterStatus best = null;
+    Deadline end = deadline;
+    List<Address> rest = new ArrayList<>(endpoints.all());
+    try (var survey = new Survey<ClusterStatus>("/v1/cluster", ClusterStatus::of, deadline)) {
+      survey.ask(rest.removeFirst());
+      while (survey.pending > 0 && !end.isOver()) {
+        boolean isEnough = best != null && isConclusive(best);
+        Reply<ClusterStatus> reply =
+            survey.next(rest.isEmpty() && !isEnough ? end.remaining() : HEDGE);
+        if (reply == null && (rest.isEmpty() || Thread.currentThread().isInterrupted())) {
+          break;
+        }
+        ClusterStatus status = reply == null ? null : reply.value;
+        if (status != null
+            && isConclusive(status)
+            && status.reports().stream().anyMatch(it -> it.details().formats() != null)) {
+          return status;
+        }
+        best = status != null && (best == null || isBetter(status, best)) ? status : best;
+        if (!rest.isEmpty()) {
+          survey.ask(rest.removeFirst());
+        }
+        if (rest.isEmpty() && best != null) {
+          end = end.atMost(BETTER_STATUS_MAX);
+        }
+      }
+      if (best == null) {
+        throw survey.unanswered(endpoints);
+      }
+      return best;
+    }
+  }
+
+  /// Whether there is a leader, and a majority of the nodes has answered. A leader that is cut off
+  /// may still consider itself the leader.
+  private static boolean isConclusive(ClusterStatus status) {
+    return status.leader() != null && status.reports().size() * 2 > status.nodes().size();
+  }
+
+  /// Whether one status is more recent or more complete than the other one.
+  private static boolean isBetter(ClusterStatus one, ClusterStatus other) {
+    return Comparator.comparingLong(ClusterStatus::term)
+            .thenComparing(it -> it.leader() != null)
+            .thenComparingInt(it -> it.reports().size())
+            .compare(one, other)
+        > 0;
+  }
+
+  private void ask(Address node) {
+    Exchange exchange = Exchange.start(node, path, null, deadline);
+    started.add(exchange);
+    pending++;
+    var _ = exchange.result().thenAccept(result -> arrivals.add(new Arrival(node, result)));
+  }
+
+  /// The next reply; null if all have arrived, or if none arrives within `wait` and the deadline.
+  private @Nullable Reply<T> next(Duration wait) {
+    Arrival arrival = null;
+    try {
+      long nanos = deadline.atMost(wait).remaining().toNanos();
+      arrival = pending == 0 ? null : arrivals.poll(nanos, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    if (arrival == null) {
+      return null;
+    }
+    pending--;
+    try {
+      NodeClient node = new NodeClient(arrival.node, deadline);
+      return new Reply<>(
+          arrival.node, node.parse(NodeClient.answer(arrival.result, false), parser), null);
+    } catch (AttemptException e) {
+      problems.add(e.problem());
+      return new Reply<>(arrival.node, null, e.failure());
+    }
+  }
+
+  private ClusterException unanswered(Endpoints endpoints) {
     return Thread.currentThread().isInterrupted()
         ? ClusterException.unavailable("interrupted", "")
-        : new ClusterException(endpoints.unanswered(reasons));
+        : new ClusterException(endpoints.unanswered(problems));
   }
 
-  private @Nullable ClusterView viewOf(Poll.Reply reply) {
-    return value(reply, ClusterView::of);
-  }
-
-  private @Nullable NodeView nodeOf(Poll.Reply reply) {
-    return value(reply, HttpNodeClient::nodeOf);
-  }
-
-  private <T> @Nullable T value(
-      Poll.Reply reply, Function<@Nullable JsonObject, @Nullable T> parse) {
-    try {
-      return new HttpNodeClient(reply.endpoint()).object(reply.result(), parse);
-    } catch (ClusterException e) {
-      reasons.add(e.problem());
-      return null;
+  /// Ends the requests that have no answer yet.
+  @Override
+  public void close() {
+    for (Exchange exchange : started) {
+      if (!exchange.result().isDone()) {
+        exchange.giveUp("no longer needed");
+      }
     }
   }
 }

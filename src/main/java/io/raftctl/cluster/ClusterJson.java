@@ -5,7 +5,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.client.wire.Endpoint;
+import io.raftctl.api.Address;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +160,7 @@ public final class ClusterJson {
   }
 
   private static String address(String text) {
-    return Endpoint.parse(text).toString();
+    return Address.parseEndpoint(text).toString();
   }
 
   private static String required(JsonObject json, String field) {

@@ -2,10 +2,10 @@ package io.raftctl.cluster;
 
 import io.raftctl.api.Members;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClientSession;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.Outcome;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.cluster.observed.Parallel;
@@ -239,9 +239,9 @@ public final class LocalCluster implements AutoCloseable {
   /// A client of this cluster.
   ///
   /// @param usual the time limit of its requests at the usual speed
-  ClusterClient client(Duration usual) {
+  AdminClient client(Duration usual) {
     Endpoints endpoints = Endpoints.parse(String.join(",", endpoints()), "prompt");
-    return new ClusterClient(endpoints, description().stretched(usual), new ClientSession());
+    return new AdminClient(endpoints, description().stretched(usual));
   }
 
   /// Starts a node, and returns once it serves. Returns false if it was running, for example
@@ -303,7 +303,9 @@ public final class LocalCluster implements AutoCloseable {
   /// The keys that start with `prefix`, read from the leader; empty if it does not answer soon.
   public List<String> keys(String leader, String prefix) {
     return node(leader)
-        .flatMap(node -> NEAR.read(node.address(), "keys " + prefix))
+        .flatMap(node -> NEAR.ask(node.address(), it -> it.query("keys " + prefix, "linearizable")))
+        .filter(Outcome.Done::ok)
+        .map(Outcome.Done::reply)
         .map(reply -> reply.lines().toList())
         .orElse(List.of());
   }

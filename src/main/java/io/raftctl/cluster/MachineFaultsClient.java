@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.NodeClient;
 import io.raftctl.cluster.observed.NodeProbe;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public record MachineFaultsClient(String id, String http) {
     boolean healed = true;
     for (String route : new String[] {"/disk?heal=true", "/clock?heal=true"}) {
       try {
-        NodeProbe.FAR.machine(http, route);
+        operate(http, route);
       } catch (ClusterException e) {
         healed = false;
       }
@@ -80,8 +81,8 @@ public record MachineFaultsClient(String id, String http) {
   /// The effects so far, or nothing if the node does not answer.
   public Optional<FaultEffects> effects() {
     try {
-      JsonObject disk = NodeProbe.FAR.machine(http, "/disk");
-      JsonObject clock = NodeProbe.FAR.machine(http, "/clock");
+      JsonObject disk = operate(http, "/disk");
+      JsonObject clock = operate(http, "/clock");
       return Optional.of(
           new FaultEffects(
               disk.getLong("syncsFailed"),
@@ -113,9 +114,14 @@ public record MachineFaultsClient(String id, String http) {
     return String.join(", ", words);
   }
 
+  /// Calls a route of a node's port for operators.
+  public static JsonObject operate(String http, String route) throws ClusterException {
+    return NodeClient.at(http, NodeProbe.FAR.timeout()).operate(route);
+  }
+
   private JsonObject ask(String route) throws ClusterException {
     try {
-      return NodeProbe.FAR.machine(http, route);
+      return operate(http, route);
     } catch (ClusterException e) {
       String request = "the request " + route + " to node " + id;
       throw e.problem().code() == ErrorCode.INDETERMINATE

@@ -1,16 +1,15 @@
 package io.raftctl.torture;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClientSession;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.NodeView;
-import io.raftctl.client.wire.Endpoint;
+import io.raftctl.client.NodeClient;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
@@ -39,7 +38,7 @@ final class RemoteCluster {
   /// Finds all members. An address from the user replaces the address that the cluster has for the
   /// same node, since the user knows which addresses this machine can reach.
   static RemoteCluster find(Endpoints given) throws ClusterException {
-    Members members = client(given).members();
+    Members members = new AdminClient(given, TIMEOUT).members();
     SortedMap<String, String> addresses = new TreeMap<>();
     for (Members.Member member : members.members()) {
       if (!member.votes() && member.kind() != Members.Kind.LEARNER) {
@@ -51,10 +50,13 @@ final class RemoteCluster {
         addresses.put(member.id(), member.address());
       }
     }
-    for (Endpoint endpoint : given.all()) {
+    for (Address endpoint : given.all()) {
       String address = endpoint.toString();
       String cluster =
-          NodeProbe.FAR.members(address).map(Members::cluster).orElse(members.cluster());
+          NodeProbe.FAR
+              .ask(address, NodeClient::members)
+              .map(Members::cluster)
+              .orElse(members.cluster());
       if (!cluster.equals(members.cluster())) {
         throw ClusterException.usage(
             "the addresses of -e belong to two clusters, %s and %s"
@@ -117,15 +119,14 @@ final class RemoteCluster {
               : "node %s already has blocked links: %s".formatted(id, report.blockedLinks()),
           "unblock them first with 'raftctl unblock --all'");
     }
-    NodeView view = client(address).reach(Endpoint.parse(address)).view();
-    if (view.program() != null) {
+    if (!report.details().program().isEmpty()) {
       throw ClusterException.usage(
           "node " + id + " runs a program as its state machine",
           "torture needs the built-in store");
     }
-    if (!view.conditions().isEmpty()) {
+    if (!report.conditions().isEmpty()) {
       throw ClusterException.unavailable(
-          "node %s is not healthy: %s".formatted(id, view.conditions().getFirst()),
+          "node %s is not healthy: %s".formatted(id, report.conditions().getFirst()),
           "see 'raftctl status'");
     }
   }
@@ -137,7 +138,8 @@ final class RemoteCluster {
     for (int i = 0; i < voters.size() && voters.size() > 1; i++) {
       String id = voters.get(i);
       String other = voters.get((i + 1) % voters.size());
-      BlockedLinks _ = client(address(id)).unblockLink(id, other);
+      BlockedLinks _ =
+          new AdminClient(Endpoints.parse(address(id), "-e"), TIMEOUT).setLink(id, other, false);
     }
   }
 
@@ -146,7 +148,7 @@ final class RemoteCluster {
   /// @param operators the nodes' ports for operators
   SortedMap<String, MachineFaultsClient> machines(Endpoints operators) throws ClusterException {
     SortedMap<String, MachineFaultsClient> machines = new TreeMap<>();
-    for (Endpoint endpoint : operators.all()) {
+    for (Address endpoint : operators.all()) {
       String http = endpoint.toString();
       MachineFaultsClient machine = new MachineFaultsClient(idAt(http), http);
       String faults = machine.faultsInForce();
@@ -170,7 +172,7 @@ final class RemoteCluster {
   private String idAt(String http) throws ClusterException {
     JsonObject status;
     try {
-      status = NodeProbe.FAR.machine(http, "/status");
+      status = MachineFaultsClient.operate(http, "/status");
     } catch (ClusterException e) {
       throw ClusterException.unavailable(
           "no operator port answers at %s: %s".formatted(http, e.problem().message()),
@@ -188,13 +190,5 @@ final class RemoteCluster {
 
   private String address(String id) {
     return Objects.requireNonNull(addresses.get(id), id);
-  }
-
-  private static ClusterClient client(String address) {
-    return client(Endpoints.parse(address, "-e"));
-  }
-
-  private static ClusterClient client(Endpoints endpoints) {
-    return new ClusterClient(endpoints, TIMEOUT, new ClientSession());
   }
 }

@@ -2,7 +2,6 @@ package io.raftctl.torture;
 
 import io.raftctl.api.Convergence;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
@@ -93,7 +92,7 @@ public final class RemoteTarget implements Target {
 
   /// Refuses a cluster that does not have the built-in store.
   private void requireStore() throws ClusterException {
-    ClusterClient client = new ClusterClient(endpoints, TIMEOUT, new ClientSession());
+    ClusterClient client = new ClusterClient(endpoints, TIMEOUT);
     switch (client.submit("incr " + prefix() + "begun")) {
       case Outcome.Done done -> {
         if (!done.ok() || !done.reply().equals("1")) {

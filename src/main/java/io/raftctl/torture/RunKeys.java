@@ -1,6 +1,5 @@
 package io.raftctl.torture;
 
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
@@ -15,7 +14,7 @@ final class RunKeys {
 
   /// Deletes all keys with this prefix. Failures are ignored, since leftover keys do no harm.
   static void deleteAll(Endpoints endpoints, String prefix) {
-    ClusterClient client = new ClusterClient(endpoints, TIMEOUT, new ClientSession());
+    ClusterClient client = new ClusterClient(endpoints, TIMEOUT);
     try {
       Outcome.Done keys = client.read("keys " + prefix);
       if (keys.ok()) {

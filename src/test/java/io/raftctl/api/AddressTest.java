@@ -3,7 +3,6 @@ package io.raftctl.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.client.wire.Endpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,7 +63,7 @@ class AddressTest {
     assertThat(Address.parse(address.toString())).isEqualTo(address);
     String problem = "'" + host + "' is not an IP address, such as 127.0.0.1";
     assertThatThrownBy(() -> Address.parseNew(address.toString())).hasMessage(problem);
-    assertThatThrownBy(() -> Endpoint.parse(address.toString())).hasMessage(problem);
+    assertThatThrownBy(() -> Address.parseEndpoint(address.toString())).hasMessage(problem);
   }
 
   @ParameterizedTest

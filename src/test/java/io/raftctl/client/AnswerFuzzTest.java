@@ -2,16 +2,16 @@ package io.raftctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.Exchange;
 import io.raftctl.api.Members;
-import io.raftctl.client.wire.Endpoint;
-import io.raftctl.client.wire.Exchange;
 import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /// Randomly changed answers of a node: the client returns a valid result, or reports a problem.
 @Timeout(86_400)
 class AnswerFuzzTest {
-  private static final Endpoint HERE = new Endpoint("127.0.0.1", 8080);
+  private static final Address HERE = new Address("127.0.0.1", 8080);
 
   private static final List<String> ANSWERS =
       List.of(
@@ -51,10 +51,10 @@ class AnswerFuzzTest {
           "leader":"2","leaderAddress":"127.0.0.1:1"}\
           """);
 
-  private static final List<Function<JsonObject, Object>> PARSERS =
+  private static final List<NodeClient.Parser<Object>> PARSERS =
       List.of(
-          ClusterView::of,
-          HttpNodeClient::nodeOf,
+          ClusterStatus::of,
+          NodeClient::report,
           Members::of,
           StaleReply::of,
           BlockedLinks::of,
@@ -71,15 +71,15 @@ class AnswerFuzzTest {
       body = Mutation.of(body, random);
     }
     int status = random.nextBoolean() ? 200 : 100 + random.nextInt(500);
-    for (Function<JsonObject, Object> parser : PARSERS) {
+    for (NodeClient.Parser<Object> parser : PARSERS) {
       try {
         Object answer =
-            new HttpNodeClient(HERE).object(new Exchange.Result.Answered(status, body), parser);
-        if (answer instanceof ClusterView view) {
-          for (NodeView node : view.nodes()) {
-            assertThat(node.endpoint()).isNotNull();
-          }
-          assertThat(view.select(List.of("leader", "follower", "all"))).isNotEmpty();
+            new NodeClient(HERE, new Deadline(0))
+                .parse(new Exchange.Answered(status, body), parser);
+        if (answer instanceof ClusterStatus cluster) {
+          assertThat(cluster.json().getArray("nodes")).hasSameSizeAs(cluster.ids());
+          assertThat(NodeSelector.of(cluster).select(List.of("leader", "follower", "all")))
+              .isNotEmpty();
         }
       } catch (ClusterException e) {
         assertThat(e.problem().message()).isNotBlank();

@@ -7,15 +7,15 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.client.wire.Deadline;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -142,12 +142,13 @@ class ClusterClientTest {
   void unansweredBlockIsIndeterminate() throws Exception {
     try (ScriptedNode paused = ScriptedNode.leader(_ -> new Reply.Silence())) {
       ClusterClient client = client(Duration.ofSeconds(1), paused.endpoint());
-      Problem problem = problem(() -> client.block("1"));
+      Problem problem = problem(() -> new AdminClient(client).setLinks("1", true));
       assertThat(problem.code()).isEqualTo(ErrorCode.INDETERMINATE);
       assertThat(problem.message()).startsWith("whether node 1 has changed its links is unknown: ");
     }
     ClusterClient client = client(Duration.ofSeconds(1), closedPort());
-    assertThat(problem(() -> client.block("1")).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(problem(() -> new AdminClient(client).setLinks("1", true)).code())
+        .isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   /// A program may need long for its snapshot, so the only request has the whole time.
@@ -156,7 +157,8 @@ class ClusterClientTest {
     try (ScriptedNode leader = ScriptedNode.leader(_ -> error(500, "failed"))) {
       ClusterClient client = client(Duration.ofMinutes(10), leader.endpoint());
       ClusterException failure =
-          catchThrowableOfType(ClusterException.class, () -> client.snapshot().close());
+          catchThrowableOfType(
+              ClusterException.class, () -> new AdminClient(client).snapshot().close());
       assertThat(failure.problem().code()).isEqualTo(ErrorCode.FAILED);
       assertThat(leader.requests().getLast().target())
           .matches("GET /v1/snapshot\\?timeoutMillis=5\\d{5}");
@@ -164,38 +166,21 @@ class ClusterClientTest {
   }
 
   @Test
-  void snapshotIsNotRequestedWithATokenInPlainText() {
+  void snapshotIsNotRequestedWithATokenInPlainText() throws Exception {
     Tokens.useInProcess(Tokens.create());
-    try {
-      HttpNodeClient elsewhere = new HttpNodeClient(new Endpoint("leader.invalid", 80));
-      assertThat(problem(() -> elsewhere.snapshot(Deadline.after(Duration.ofSeconds(5)))))
+    try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
+      Address exposed = new Address("0.0.0.0", node.endpoint().port());
+      NodeClient elsewhere = new NodeClient(exposed, Deadline.after(TIMEOUT));
+      assertThat(problem(elsewhere::snapshot))
           .isEqualTo(
               new Problem(
                   ErrorCode.DENIED,
-                  "leader.invalid:80 would get the token in plain text",
+                  exposed + " would get the token in plain text",
                   "use TLS, with --tls-ca"));
+      assertThat(node.requests()).isEmpty();
     } finally {
       Tokens.useInProcess(null);
     }
-  }
-
-  /// A retry without an answer would turn a certain refusal into an unknown outcome.
-  @Test
-  void retryNeedsTimeForItsAnswer() {
-    assertThat(isTooLate(5, 199, 5000)).isTrue();
-    assertThat(isTooLate(5, 200, 5000)).isFalse();
-    assertThat(isTooLate(150, 200, 5000)).isFalse();
-    // With a short time limit, a retry needs a quarter of the limit, and twice the duration of the
-    // last attempt.
-    assertThat(isTooLate(5, 99, 400)).isTrue();
-    assertThat(isTooLate(5, 100, 400)).isFalse();
-    assertThat(isTooLate(90, 179, 400)).isTrue();
-    assertThat(isTooLate(90, 180, 400)).isFalse();
-  }
-
-  private static boolean isTooLate(int took, int left, int timeout) {
-    return Retries.isTooLate(
-        Duration.ofMillis(took), Duration.ofMillis(left), Duration.ofMillis(timeout));
   }
 
   @Test
@@ -346,7 +331,8 @@ class ClusterClientTest {
   void interruptEndsTheWaitForTheStatus() throws Exception {
     try (ScriptedNode paused = ScriptedNode.start(_ -> new Reply.Silence())) {
       Thread.currentThread().interrupt();
-      Problem problem = problem(client(Duration.ofSeconds(2), paused.endpoint())::status);
+      Problem problem =
+          problem(new AdminClient(client(Duration.ofSeconds(2), paused.endpoint()))::status);
       assertThat(Thread.interrupted()).isTrue();
       assertThat(problem).isEqualTo(Problem.unavailable("interrupted", ""));
     }
@@ -370,7 +356,7 @@ class ClusterClientTest {
   }
 
   private interface Change {
-    void by(ClusterClient client) throws ClusterException;
+    void by(AdminClient client) throws ClusterException;
   }
 
   /// The error of a change whose first attempt gets no answer, and whose second one is refused.
@@ -381,7 +367,7 @@ class ClusterClientTest {
         ScriptedNode.leader(
             _ -> asked.incrementAndGet() == 1 ? new Reply.Close() : error(status, code))) {
       ClusterClient client = client(TIMEOUT, leader.endpoint());
-      return problem(() -> change.by(client)).code();
+      return problem(() -> change.by(new AdminClient(client))).code();
     }
   }
 
@@ -393,7 +379,8 @@ class ClusterClientTest {
     try (ScriptedNode leader =
         ScriptedNode.leader(
             _ -> asked.incrementAndGet() == 1 ? new Reply.Close() : new Reply.Json(200, members))) {
-      assertThat(client(TIMEOUT, leader.endpoint()).changeMembers(change).removed())
+      assertThat(
+              new AdminClient(client(TIMEOUT, leader.endpoint())).changeMembers(change).removed())
           .containsExactly("2");
     }
   }
@@ -474,7 +461,7 @@ class ClusterClientTest {
     return catchThrowableOfType(ClusterException.class, call).problem();
   }
 
-  static ClusterClient client(Duration timeout, Endpoint... endpoints) {
+  static ClusterClient client(Duration timeout, Address... endpoints) {
     return new ClusterClient(
         new Endpoints(List.of(endpoints), "the test"), timeout, new ClientSession(0xc0ffee));
   }
@@ -488,7 +475,7 @@ class ClusterClientTest {
   }
 
   /// A port on which no process listens.
-  private static Endpoint closedPort() throws Exception {
-    return new Endpoint("127.0.0.1", FreePorts.choose());
+  private static Address closedPort() throws Exception {
+    return new Address("127.0.0.1", FreePorts.choose());
   }
 }

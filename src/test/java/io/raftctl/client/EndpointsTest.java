@@ -3,8 +3,8 @@ package io.raftctl.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.Problem;
-import io.raftctl.client.wire.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,11 +34,11 @@ class EndpointsTest {
     Map<String, String> env = Map.of("RAFTCTL_ENDPOINTS", "b:2,c:3");
 
     assertThat(Endpoints.find(List.of("a:1"), env, directory).all())
-        .containsExactly(new Endpoint("a", 1));
+        .containsExactly(new Address("a", 1));
     assertThat(Endpoints.find(List.of(), env, directory).all())
-        .containsExactly(new Endpoint("b", 2), new Endpoint("c", 3));
+        .containsExactly(new Address("b", 2), new Address("c", 3));
     assertThat(Endpoints.find(List.of(), Map.of(), directory).all())
-        .containsExactly(new Endpoint("127.0.0.1", 18_081), new Endpoint("127.0.0.1", 18_082));
+        .containsExactly(new Address("127.0.0.1", 18_081), new Address("127.0.0.1", 18_082));
   }
 
   @Test
@@ -136,7 +136,7 @@ class EndpointsTest {
       Endpoints option = Endpoints.find(List.of(list), Map.of(), directory);
       Endpoints variable = Endpoints.find(List.of(), Map.of("RAFTCTL_ENDPOINTS", list), directory);
 
-      assertThat(option.all()).containsExactly(new Endpoint("a", 1), new Endpoint("b", 2));
+      assertThat(option.all()).containsExactly(new Address("a", 1), new Address("b", 2));
       assertThat(variable.all()).isEqualTo(option.all());
     }
     assertThat(Endpoints.find(List.of("a:1,", "b:2,"), Map.of(), directory).all()).hasSize(2);
@@ -174,7 +174,7 @@ class EndpointsTest {
   @ParameterizedTest
   @ValueSource(strings = {"a:1", "a-b.example:65535", "127.0.0.1:8080", "[::1]:8080", "host_1:2"})
   void endpointIsPrintedAsItWasRead(String text) {
-    assertThat(Endpoint.parse(text)).hasToString(text);
+    assertThat(Address.parseEndpoint(text)).hasToString(text);
   }
 
   @ParameterizedTest
@@ -198,14 +198,14 @@ class EndpointsTest {
         "[::1]"
       })
   void wrongEndpointIsRefused(String text) {
-    assertThatThrownBy(() -> Endpoint.parse(text))
+    assertThatThrownBy(() -> Address.parseEndpoint(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("HOST:PORT");
   }
 
   @Test
   void limitsOfThePortAreNamed() {
-    assertThatThrownBy(() -> Endpoint.parse("a:65536"))
+    assertThatThrownBy(() -> Address.parseEndpoint("a:65536"))
         .hasMessage("'a:65536' is not HOST:PORT with a port from 1 to 65535");
   }
 }

@@ -5,10 +5,10 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.testing.Slow;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +37,7 @@ class FarClusterTest {
   }
 
   private static ClusterClient client(ScriptedNode... nodes) {
-    List<Endpoint> endpoints = List.of(nodes).stream().map(ScriptedNode::endpoint).toList();
+    List<Address> endpoints = List.of(nodes).stream().map(ScriptedNode::endpoint).toList();
     return new ClusterClient(
         new Endpoints(endpoints, "the test"), Duration.ofSeconds(10), new ClientSession(0xc0ffee));
   }
@@ -124,7 +124,8 @@ class FarClusterTest {
                 request ->
                     request.target().equals(CLUSTER) ? members : status("1", "leader", 1, "1"));
         ScriptedNode other = far(_ -> status("2", "follower", 1, "1"))) {
-      assertThat(client(near, other).reach("2").endpoint()).isEqualTo(other.endpoint());
+      assertThat(new AdminClient(client(near, other)).reach("2").endpoint())
+          .isEqualTo(other.endpoint());
     }
   }
 
@@ -149,7 +150,7 @@ class FarClusterTest {
               Duration.ofSeconds(2),
               new ClientSession(0xc0ffee));
       assertThatExceptionOfType(ClusterException.class)
-          .isThrownBy(() -> client.transfer(null))
+          .isThrownBy(() -> new AdminClient(client).transfer(null))
           .matches(e -> e.problem().code() == ErrorCode.INDETERMINATE);
       assertThat(leader.count(TRANSFER)).isOne();
     }
@@ -160,7 +161,7 @@ class FarClusterTest {
   void viewOfADistantMajorityIsAwaited() throws Exception {
     try (ScriptedNode near = ScriptedNode.start(_ -> cluster(null, 1));
         ScriptedNode other = far(_ -> cluster("2", 2))) {
-      assertThat(client(near, other).status().leader()).isEqualTo("2");
+      assertThat(new AdminClient(client(near, other)).status().leader()).isEqualTo("2");
     }
   }
 
@@ -173,7 +174,7 @@ class FarClusterTest {
       Endpoints endpoints = new Endpoints(List.of(near.endpoint(), silent.endpoint()), "the test");
       ClusterClient client =
           new ClusterClient(endpoints, Duration.ofMinutes(2), new ClientSession(0xc0ffee));
-      assertThat(client.status().term()).isEqualTo(1);
+      assertThat(new AdminClient(client).status().term()).isEqualTo(1);
     }
   }
 }

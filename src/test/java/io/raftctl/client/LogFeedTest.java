@@ -5,9 +5,9 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.client.wire.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,10 +43,9 @@ class LogFeedTest {
     return new Reply.Json(200, lines.toString());
   }
 
-  private static ClusterClient client(Duration timeout, ScriptedNode... nodes) {
-    List<Endpoint> endpoints = List.of(nodes).stream().map(ScriptedNode::endpoint).toList();
-    return new ClusterClient(
-        new Endpoints(endpoints, "the test"), timeout, new ClientSession(0xc0ffee));
+  private static AdminClient client(Duration timeout, ScriptedNode... nodes) {
+    List<Address> endpoints = List.of(nodes).stream().map(ScriptedNode::endpoint).toList();
+    return new AdminClient(new Endpoints(endpoints, "the test"), timeout);
   }
 
   private static List<Long> read(LogFeed feed, int count) throws ClusterException {

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
-import io.raftctl.client.wire.Endpoint;
+import io.raftctl.api.Address;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,10 +45,16 @@ public final class ScriptedNode implements AutoCloseable {
     /// The same, but another part follows once the latch is open.
     record Continued(String first, CountDownLatch latch, String second) implements Reply {}
 
+    /// Connects a client of gRPC with this port, because a node serves both protocols on one.
+    record Tunnel(int port) implements Reply {}
+
     record Close() implements Reply {}
 
     record Silence() implements Reply {}
   }
+
+  /// The target with which a connection of gRPC begins.
+  public static final String GRPC = "PRI *";
 
   private static final long BLANK_MILLIS = 100;
 
@@ -109,7 +115,7 @@ public final class ScriptedNode implements AutoCloseable {
             .formatted(code, code));
   }
 
-  public static Reply notLeader(Endpoint leader) {
+  public static Reply notLeader(Address leader) {
     return new Reply.Json(
         421,
         """
@@ -118,8 +124,8 @@ public final class ScriptedNode implements AutoCloseable {
             .formatted(leader));
   }
 
-  public Endpoint endpoint() {
-    return new Endpoint("127.0.0.1", server.getLocalPort());
+  public Address endpoint() {
+    return new Address("127.0.0.1", server.getLocalPort());
   }
 
   /// How many requests of this target have been read whole.
@@ -145,7 +151,8 @@ public final class ScriptedNode implements AutoCloseable {
 
   private void serve(Socket socket) {
     try {
-      Request request = read(new BufferedInputStream(socket.getInputStream()));
+      InputStream in = new BufferedInputStream(socket.getInputStream());
+      Request request = read(in);
       requests.add(request);
       OutputStream out = socket.getOutputStream();
       switch (script.apply(request)) {
@@ -180,6 +187,7 @@ public final class ScriptedNode implements AutoCloseable {
           latch.await();
           out.write(second.getBytes(UTF_8));
         }
+        case Reply.Tunnel(int port) -> tunnel(in, socket, port);
         case Reply.Close() -> socket.close();
         case Reply.Silence() -> {} // The socket stays open until the test is over.
       }
@@ -187,6 +195,24 @@ public final class ScriptedNode implements AutoCloseable {
       // The client has closed the connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void tunnel(InputStream in, Socket client, int port) throws IOException {
+    Socket other = new Socket(server.getInetAddress(), port);
+    open.add(other);
+    other.getOutputStream().write((GRPC + " HTTP/2.0\r\n\r\n").getBytes(UTF_8));
+    InputStream answers = other.getInputStream();
+    Thread.ofVirtual().start(() -> copy(answers, client));
+    copy(in, other);
+  }
+
+  private static void copy(InputStream from, Socket to) {
+    try (to) {
+      to.setTcpNoDelay(true);
+      from.transferTo(to.getOutputStream());
+    } catch (IOException e) {
+      // One side has closed the connection.
     }
   }
 
@@ -209,7 +235,7 @@ public final class ScriptedNode implements AutoCloseable {
     if (body.length < length) {
       throw new IOException("ended early");
     }
-    String target = head.substring(0, head.indexOf(" HTTP/1.1"));
+    String target = head.substring(0, head.indexOf(" HTTP/"));
     String first = new String(body, UTF_8).replaceFirst("(?s)\\}\\{.*", "}"); // A watch sends two.
     JsonObject json = length == 0 ? new JsonObject() : JsonParser.object().from(first);
     return new Request(target, json);

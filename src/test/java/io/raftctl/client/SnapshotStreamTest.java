@@ -4,6 +4,7 @@ import static io.raftctl.client.ScriptedNode.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
+import io.raftctl.client.AdminClient.SnapshotStream;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
 import java.time.Duration;
@@ -18,10 +19,10 @@ import org.junit.jupiter.api.Timeout;
 class SnapshotStreamTest {
   private final CompletableFuture<Boolean> requested = new CompletableFuture<>();
 
-  private static ClusterClient client(Duration timeout, ScriptedNode... nodes) {
+  private static AdminClient client(Duration timeout, ScriptedNode... nodes) {
     Endpoints endpoints =
         new Endpoints(Stream.of(nodes).map(ScriptedNode::endpoint).toList(), "the test");
-    return new ClusterClient(endpoints, timeout, new ClientSession());
+    return new AdminClient(endpoints, timeout);
   }
 
   private static boolean isForStatus(Request request) {

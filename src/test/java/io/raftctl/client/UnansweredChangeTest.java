@@ -100,7 +100,9 @@ class UnansweredChangeTest {
     Members.Change change = new Members.Change(List.of(), List.of(), List.of("2"));
     Problem lost =
         atTheTimeout(
-            1, _ -> new Reply.Silence(), client -> problem(() -> client.changeMembers(change)));
+            1,
+            _ -> new Reply.Silence(),
+            client -> problem(() -> new AdminClient(client).changeMembers(change)));
     assertThat(lost.code()).isEqualTo(ErrorCode.INDETERMINATE);
     assertThat(lost.hint()).contains("raftctl member ls");
 
@@ -108,7 +110,7 @@ class UnansweredChangeTest {
         atTheTimeout(
             1,
             _ -> error(503, "unavailable"),
-            client -> problem(() -> client.changeMembers(change)));
+            client -> problem(() -> new AdminClient(client).changeMembers(change)));
     assertThat(refused.code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 

@@ -2,14 +2,15 @@ package io.raftctl.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
@@ -114,7 +115,7 @@ class CrashEndToEndTest {
       cluster.links().partition(sides);
       Await.until(
           "commands are stuck, or another node leads",
-          () -> holdsUncommitted(report(leader)) || !report(leader).role().equals("leader"));
+          () -> holdsUncommitted(report(leader)) || !report(leader).leads());
       NodeReport cut = report(leader);
       if (cut.role().equals("leader") && holdsUncommitted(cut)) {
         return;
@@ -124,7 +125,7 @@ class CrashEndToEndTest {
       ClusterClient client =
           new ClusterClient(endpoints(cluster.nodes()), WAIT, new ClientSession());
       try {
-        client.transfer(leader.id());
+        new AdminClient(client).transfer(leader.id());
       } catch (ClusterException e) {
         // The next round finds out which node leads.
       }
@@ -158,10 +159,10 @@ class CrashEndToEndTest {
   private static List<LogEntry> log(NodeProcess node, long upTo) throws ClusterException {
     Endpoints endpoints = Endpoints.parse(node.address(), "the test");
     ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
-    Endpoint endpoint = endpoints.all().getFirst();
+    Address endpoint = endpoints.all().getFirst();
     List<LogEntry> log = new ArrayList<>();
     while (log.size() < upTo) {
-      List<LogEntry> more = client.log(endpoint, log.size() + 1L, Duration.ZERO);
+      List<LogEntry> more = new AdminClient(client).log(endpoint, log.size() + 1L, Duration.ZERO);
       assertThat(more).as("entries after %d", log.size()).isNotEmpty();
       log.addAll(more);
     }

@@ -2,7 +2,9 @@ package io.raftctl.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -10,7 +12,6 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
@@ -121,11 +122,12 @@ class LargestCommandEndToEndTest {
             new ClientSession());
     List<String> commands = new ArrayList<>();
     try {
-      Endpoint endpoint = client.reachAny().endpoint();
-      List<LogEntry> entries = client.log(endpoint, 1, Duration.ZERO);
+      Address endpoint = new AdminClient(client).reach(null).endpoint();
+      List<LogEntry> entries = new AdminClient(client).log(endpoint, 1, Duration.ZERO);
       while (!entries.isEmpty()) {
         entries.forEach(entry -> commands.add(String.valueOf(entry.text())));
-        entries = client.log(endpoint, entries.getLast().index() + 1, Duration.ZERO);
+        entries =
+            new AdminClient(client).log(endpoint, entries.getLast().index() + 1, Duration.ZERO);
       }
     } catch (ClusterException e) {
       // The node may still be starting.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Observation;
 import io.raftctl.api.TokenList;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -114,7 +115,7 @@ class UpgradeEndToEndTest {
         if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
           ClusterClient hasty =
               new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
-          assertThatThrownBy(() -> hasty.createToken(TOKEN, READER))
+          assertThatThrownBy(() -> new AdminClient(hasty).createToken(TOKEN, READER))
               .as("a token while old nodes run")
               .hasMessageContaining("earlier release");
         }
@@ -132,7 +133,7 @@ class UpgradeEndToEndTest {
     }
 
     // The cluster writes new formats now.
-    assertThat(client.createToken(TOKEN, READER).tokens()).hasSize(1);
+    assertThat(new AdminClient(client).createToken(TOKEN, READER).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
     Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
     assertThat(Files.readString(last.log())).contains("upgrade this node");

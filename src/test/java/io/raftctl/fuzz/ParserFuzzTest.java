@@ -5,7 +5,6 @@ import io.raftctl.api.Json;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.linearizability.Checker;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.Operation;
@@ -121,7 +120,7 @@ class ParserFuzzTest {
 
   private static void words(String text) {
     refusing(text, RequestId::parse);
-    refusing(text, Endpoint::parse);
+    refusing(text, Address::parseEndpoint);
     refusing(text, it -> Endpoints.parse(it, "test"));
     refusing(text, Durations::parse);
     refusing(text, Address::parse);

@@ -8,6 +8,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
+import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
@@ -113,10 +114,10 @@ class TortureElsewhereEndToEndTest {
     assertThat(folder.resolve("page.html")).content().contains("No acknowledged write was lost");
     assertNothingIsBroken();
     for (String port : http) {
-      JsonObject disk = PROBE.machine(port, "/disk");
+      JsonObject disk = MachineFaultsClient.operate(port, "/disk");
       assertThat(disk.getBoolean("full")).isFalse();
       assertThat(disk.getLong("slowSyncMillis")).isZero();
-      assertThat(PROBE.machine(port, "/clock").getDouble("rate")).isEqualTo(1);
+      assertThat(MachineFaultsClient.operate(port, "/clock").getDouble("rate")).isEqualTo(1);
     }
     shell.assertOk("others\n", "keys"); // The run deletes only its own keys.
     assertThat(shell.run("check", "h.jsonl").out()).startsWith("linearizable: ");

@@ -1,11 +1,11 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.Address;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClientSession;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.cluster.ClusterCertificates;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.Tokens;
@@ -64,7 +64,11 @@ public final class ClientOptions {
   /// @throws IOException if the local cluster's file cannot be read
   public ClusterClient client(Console console) throws ClusterException, IOException {
     Endpoints cluster = endpoints(console);
-    return new ClusterClient(cluster, timeout(cluster), new ClientSession());
+    return new ClusterClient(cluster, timeout(cluster));
+  }
+
+  public AdminClient admin(Console console) throws ClusterException, IOException {
+    return new AdminClient(client(console));
   }
 
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
@@ -86,7 +90,7 @@ public final class ClientOptions {
       new ClusterCertificates(local).useInProcess();
     }
     token.useInProcess(console);
-    for (Endpoint endpoint : found.all()) {
+    for (Address endpoint : found.all()) {
       var _ = Options.read(() -> Tokens.forHost(endpoint.host()));
     }
     return found;

@@ -34,8 +34,8 @@ public final class EtcdCommand implements Subcommand {
             "Run one node of a cluster, with the flags of etcd 3.4.",
             "",
             "Environment variables set the same flags: ETCD_DATA_DIR for --data-dir, and so on.",
-            "docs/use/etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop the node"
-                + " cleanly.",
+            "docs/operate/as-etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop"
+                + " the node cleanly.",
             "Exit codes: 2 wrong flags; 3 no member answers; 5 the cluster removed the node or"
                 + " does",
             "not admit it; 6 a port, a file or the disk failed.",

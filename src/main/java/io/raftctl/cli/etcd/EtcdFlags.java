@@ -180,7 +180,7 @@ final class EtcdFlags {
             .type(String.class)
             .paramLabel("VALUE")
             .hidden(true)
-            .description("See docs/use/etcd.md.")
+            .description("See docs/operate/as-etcd.md.")
             .build());
   }
 

@@ -7,12 +7,10 @@ import io.raftctl.api.FileReplacement;
 import io.raftctl.api.Members;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.cli.command.Options;
-import io.raftctl.client.ClientSession;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.raft.NodeId;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
@@ -201,12 +199,8 @@ record InitialMembers(
           "--initial-cluster names no other member",
           "add one, or leave out --initial-cluster-state existing");
     }
-    List<Endpoint> endpoints =
-        others.stream().map(address -> new Endpoint(address.host(), address.port())).toList();
     Members members =
-        new ClusterClient(
-                new Endpoints(endpoints, "--initial-cluster"), LOOKUP_MAX, new ClientSession())
-            .members();
+        new AdminClient(new Endpoints(others, "--initial-cluster"), LOOKUP_MAX).members();
     try {
       for (Members.Member member : members.members()) {
         String address = member.address();

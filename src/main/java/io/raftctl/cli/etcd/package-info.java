@@ -7,7 +7,7 @@
 ///             -> ForegroundNode                   as `raftctl node`
 /// ```
 ///
-/// Read [io.raftctl.cli.etcd.EtcdCommand] first. `docs/use/etcd.md` lists the flags.
+/// Read [io.raftctl.cli.etcd.EtcdCommand] first. `docs/operate/as-etcd.md` lists the flags.
 @NullMarked
 package io.raftctl.cli.etcd;
 

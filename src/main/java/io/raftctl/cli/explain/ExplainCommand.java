@@ -6,6 +6,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.events.Event;
@@ -92,7 +93,7 @@ public final class ExplainCommand implements Subcommand {
     EventParser parser = new EventParser();
     ExplainedRun run = new ExplainedRun();
     try {
-      cluster.events().forEach(event -> run.accept(parser.parse(event)));
+      new AdminClient(cluster).events().forEach(event -> run.accept(parser.parse(event)));
     } catch (IllegalArgumentException e) {
       throw ClusterException.local(
           "the events of the cluster are damaged: " + e.getMessage(),

@@ -1,12 +1,13 @@
 package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Exchange;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.command.EventRecording;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.wire.Deadline;
-import io.raftctl.client.wire.Endpoint;
-import io.raftctl.client.wire.Exchange;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.NodeProcess.State;
@@ -185,17 +186,17 @@ final class PageServer implements Routes, AutoCloseable {
     String obstacle = "all nodes are paused";
     for (String address : only == null ? unpaused() : List.of(node(only).address())) {
       Deadline deadline = Deadline.after(cluster.description().stretched(ANSWER_MAX));
-      Exchange exchange = Exchange.start(Endpoint.parse(address), request.path(), body, deadline);
+      Exchange exchange =
+          Exchange.start(Address.parseEndpoint(address), request.path(), body, deadline);
       switch (exchange.await()) {
-        case Exchange.Result.Answered answer when only != null || answer.status() != NOT_LEADER -> {
+        case Exchange.Answered answer when only != null || answer.status() != NOT_LEADER -> {
           return new RouteResponse(answer.status(), "application/json", answer.body());
         }
-        case Exchange.Result.Answered _ -> obstacle = "no node leads";
-        case Exchange.Result.Unsent unsent -> obstacle = unsent.reason();
-        case Exchange.Result.Distrusted distrusted -> obstacle = distrusted.reason();
-        case Exchange.Result.Lost lost ->
+        case Exchange.Answered _ -> obstacle = "no node leads";
+        case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->
             throw new RequestException(
-                ErrorCode.INDETERMINATE, lost.reason(), "it may still take effect");
+                ErrorCode.INDETERMINATE, lost.message(), "it may still take effect");
+        case Exchange.Failed(Problem unsent) -> obstacle = unsent.message();
       }
     }
     throw new RequestException(ErrorCode.UNAVAILABLE, obstacle, "nothing was changed; try again");

@@ -1,15 +1,15 @@
 package io.raftctl.cli.log;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterClient.Reached;
+import io.raftctl.client.AdminClient;
+import io.raftctl.client.AdminClient.Reached;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.LogFeed;
-import io.raftctl.client.wire.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class CommittedCommands {
   private static final Duration FOLLOW_WAIT = Duration.ofSeconds(10);
 
-  private final ClusterClient cluster;
+  private final AdminClient cluster;
   private final boolean all;
   private final Report report;
 
   /// @param all whether to show other entries too, such as no-op and configuration entries
-  CommittedCommands(ClusterClient cluster, boolean all, Report report) {
+  CommittedCommands(AdminClient cluster, boolean all, Report report) {
     this.cluster = cluster;
     this.all = all;
     this.report = report;
@@ -34,21 +34,20 @@ final class CommittedCommands {
   /// @param follow whether to wait for more entries at the end
   ExitCode print(@Nullable String selector, @Nullable Long first, boolean follow)
       throws ClusterException {
-    Reached reached = selector == null ? cluster.reachAny() : cluster.reach(selector);
-    Long firstThere = reached.view().firstIndex();
-    long begin = first != null ? first : firstThere == null ? 1 : firstThere;
+    Reached reached = cluster.reach(selector);
+    long oldest = reached.report().details().firstIndex();
+    long begin = first != null ? first : oldest;
     try {
       if (follow) {
         follow(cluster.feed(selector, reached.endpoint(), begin));
       } else {
         // Stops at the entry that is committed now. Otherwise the output for a busy cluster would
         // never end.
-        Long commitIndex = reached.view().commitIndex();
-        print(reached.endpoint(), begin, commitIndex == null ? 0 : commitIndex);
+        print(reached.endpoint(), begin, reached.report().commitIndex());
       }
     } catch (ClusterException e) {
       boolean isGone = e.problem().code() == ErrorCode.NOT_FOUND;
-      throw isGone && firstThere != null && begin < firstThere ? beginsAt(firstThere, e) : e;
+      throw isGone && begin < oldest ? beginsAt(oldest, e) : e;
     }
     return ExitCode.DONE;
   }
@@ -59,7 +58,7 @@ final class CommittedCommands {
         new Problem(ErrorCode.NOT_FOUND, failure.problem().message(), "use --from " + first));
   }
 
-  private void print(Endpoint endpoint, long first, long last) throws ClusterException {
+  private void print(Address endpoint, long first, long last) throws ClusterException {
     long next = first;
     while (next <= last && !report.console().isClosed()) {
       List<LogEntry> entries = cluster.log(endpoint, next, Duration.ZERO);

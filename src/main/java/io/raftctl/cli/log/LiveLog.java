@@ -1,14 +1,16 @@
 package io.raftctl.cli.log;
 
+import io.raftctl.api.Address;
+import io.raftctl.api.NodeReport;
 import io.raftctl.cli.command.Options;
-import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterClient.Reached;
+import io.raftctl.client.AdminClient;
+import io.raftctl.client.AdminClient.Reached;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
-import io.raftctl.client.wire.Endpoint;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
 /// The entries that a running node had committed at the time of the first request. The node checks
@@ -18,28 +20,26 @@ import org.jspecify.annotations.Nullable;
 /// @param damage a line about the entries that the node's disk has lost; empty if none are known
 record LiveLog(
     String name,
-    ClusterClient cluster,
-    Endpoint endpoint,
+    AdminClient cluster,
+    Address endpoint,
     long firstIndex,
     long lastIndex,
     String damage)
     implements LogSource {
   /// @param word HOST:PORT, an id, `leader` or `follower`
-  static LiveLog open(String word, ClusterClient cluster) throws ClusterException {
+  static LiveLog open(String word, AdminClient cluster) throws ClusterException {
     Reached reached =
         word.indexOf(':') >= 0
-            ? cluster.reach(Options.read(() -> Endpoint.parse(word)))
+            ? cluster.reachAt(Options.read(() -> Address.parseEndpoint(word)))
             : cluster.reach(word);
-    Long first = reached.view().firstIndex();
-    Long committed = reached.view().commitIndex();
-    String damage = reached.view().damage();
+    NodeReport report = reached.report();
     return new LiveLog(
         word,
         cluster,
         reached.endpoint(),
-        first == null ? 1 : first,
-        committed == null ? 0 : committed,
-        damage == null ? "" : damage);
+        report.details().firstIndex(),
+        report.commitIndex(),
+        report.details().damage());
   }
 
   @Override

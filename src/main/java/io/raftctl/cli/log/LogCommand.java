@@ -5,7 +5,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class LogCommand implements Subcommand {
     if (wanted != null) {
       refuseUnusedOptions(wanted);
     }
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     if (wanted == null) {
       return new CommittedCommands(cluster, isSet(all), report)
           .print(node.getValue(), first, isSet(follow));

@@ -5,7 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import java.io.IOException;
@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// Committed entries are the same everywhere, and so are entries of the same index and term (§5.3):
 /// a difference there is an error.
 final class LogDiff {
-  private final ClusterClient cluster;
+  private final AdminClient cluster;
   private final Report report;
   private final List<LogSource> sources = new ArrayList<>();
 
   /// The entries of all logs at the first index where they differ; null for a log that ends before.
   private record Difference(long index, List<@Nullable LogEntry> entries, boolean wrong) {}
 
-  LogDiff(ClusterClient cluster, Report report) {
+  LogDiff(AdminClient cluster, Report report) {
     this.cluster = cluster;
     this.report = report;
   }

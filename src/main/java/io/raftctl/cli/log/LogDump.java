@@ -4,19 +4,19 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// `log dump`: every entry of one log.
 final class LogDump {
-  private final ClusterClient cluster;
+  private final AdminClient cluster;
   private final boolean all;
   private final Report report;
 
   /// @param all whether to show replaced records, too
-  LogDump(ClusterClient cluster, boolean all, Report report) {
+  LogDump(AdminClient cluster, boolean all, Report report) {
     this.cluster = cluster;
     this.all = all;
     this.report = report;

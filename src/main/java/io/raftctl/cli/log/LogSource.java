@@ -2,7 +2,7 @@ package io.raftctl.cli.log;
 
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.NodeSelector;
@@ -51,7 +51,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
 
   /// Opens the log that an argument names: a directory, if it exists or if the argument has a
   /// slash, or else a running node.
-  static LogSource open(String word, ClusterClient cluster, Console console)
+  static LogSource open(String word, AdminClient cluster, Console console)
       throws ClusterException, IOException {
     if (isDirectory(word, console)) {
       return DirectoryLog.open(word, console.directory().resolve(word));
@@ -60,7 +60,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
   }
 
   /// Opens the log of a running node. The argument may also be a mistyped directory.
-  static LiveLog live(String word, ClusterClient cluster) throws ClusterException {
+  static LiveLog live(String word, AdminClient cluster) throws ClusterException {
     try {
       return LiveLog.open(word, cluster);
     } catch (ClusterException e) {
@@ -76,7 +76,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
   }
 
   /// The arguments, with the ids of all nodes in place of `all`, unless a directory has this name.
-  static List<String> each(List<String> words, ClusterClient cluster, Console console)
+  static List<String> each(List<String> words, AdminClient cluster, Console console)
       throws ClusterException {
     List<String> each = new ArrayList<>();
     for (String word : words) {

@@ -5,7 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.storage.DataDirectory.Identity;
@@ -18,10 +18,10 @@ import java.util.List;
 /// `log verify`: checks the log, the snapshots, and the term and vote in data directories. Of
 /// running nodes, it reads all committed entries.
 final class LogVerify {
-  private final ClusterClient cluster;
+  private final AdminClient cluster;
   private final Report report;
 
-  LogVerify(ClusterClient cluster, Report report) {
+  LogVerify(AdminClient cluster, Report report) {
     this.cluster = cluster;
     this.report = report;
   }

@@ -10,9 +10,9 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.ClusterView;
+import io.raftctl.client.NodeSelector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,21 +90,19 @@ public final class FaultsCommand implements Subcommand {
           name + " needs either " + takes + ", or both --from and --to",
           "see 'raftctl " + name + " --help'");
     }
-    ClusterClient cluster = client.client(report.console());
-    ClusterView view = cluster.status();
+    AdminClient cluster = client.admin(report.console());
+    NodeSelector selector = NodeSelector.of(cluster.status());
     Changes changes = new Changes(report);
     if (sender == null || receiver == null) {
-      for (String id : view.select(words)) {
-        changes.make(id, () -> block ? cluster.block(id) : cluster.unblock(id));
+      for (String id : selector.select(words)) {
+        changes.make(id, () -> cluster.setLinks(id, block));
       }
       return changes.end();
     }
-    for (String one : view.select(List.of(sender))) {
-      for (String other : view.select(List.of(receiver))) {
+    for (String one : selector.select(List.of(sender))) {
+      for (String other : selector.select(List.of(receiver))) {
         if (!one.equals(other)) {
-          changes.make(
-              one + ">" + other,
-              () -> block ? cluster.blockLink(one, other) : cluster.unblockLink(one, other));
+          changes.make(one + ">" + other, () -> cluster.setLink(one, other, block));
         }
       }
     }
@@ -186,12 +184,10 @@ public final class FaultsCommand implements Subcommand {
   }
 
   private static JsonObject json(String name, BlockedLinks faults) {
-    JsonArray links = new JsonArray();
-    links.addAll(faults.blockedLinks());
     JsonObject json = new JsonObject();
     json.put("id", name);
     json.put("blocked", faults.blocked());
-    json.put("blockedLinks", links);
+    json.put("blockedLinks", new JsonArray(faults.blockedLinks()));
     return json;
   }
 }

@@ -1,14 +1,15 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.ClusterView;
+import io.raftctl.client.NodeSelector;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,28 +43,28 @@ public final class LeaderCommand implements Subcommand {
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     String word = target.getValue();
     if (word == null || word.equals("follower")) {
       return transfer(cluster, null, report);
     }
-    List<String> nodes = cluster.status().select(List.of(word));
+    List<String> nodes = NodeSelector.of(cluster.status()).select(List.of(word));
     return nodes.size() == 1
         ? transfer(cluster, nodes.getFirst(), report)
         : report.misused("only one node can lead, and '" + word + "' names several", "name one");
   }
 
-  private static ExitCode transfer(ClusterClient cluster, @Nullable String target, Report report)
+  private static ExitCode transfer(AdminClient cluster, @Nullable String target, Report report)
       throws ClusterException {
-    ClusterView view = cluster.transfer(target);
-    String leader = String.valueOf(view.leader());
+    ClusterStatus status = cluster.transfer(target);
+    String leader = String.valueOf(status.leader());
     if (report.json()) {
       JsonObject json = new JsonObject();
       json.put("leader", leader);
-      json.put("term", view.term());
+      json.put("term", status.term());
       report.line(json);
     } else {
-      report.line(leader + " leads term " + view.term());
+      report.line(leader + " leads term " + status.term());
     }
     return target == null || target.equals(leader)
         ? ExitCode.DONE

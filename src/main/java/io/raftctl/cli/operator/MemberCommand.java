@@ -1,6 +1,7 @@
 package io.raftctl.cli.operator;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
@@ -10,11 +11,8 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.ClusterView;
-import io.raftctl.client.NodeView;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
 import java.util.List;
@@ -68,7 +66,7 @@ public final class MemberCommand implements Subcommand {
       return misused(
           "'member " + wanted + "' " + (words.isEmpty() ? needed : "takes no arguments"), report);
     }
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     List<String> ids = cluster.ids(words);
     return switch (wanted) {
       case "add" -> add(cluster, ids, report);
@@ -80,7 +78,7 @@ public final class MemberCommand implements Subcommand {
     };
   }
 
-  private static ExitCode add(ClusterClient cluster, List<String> words, Report report)
+  private static ExitCode add(AdminClient cluster, List<String> words, Report report)
       throws ClusterException {
     for (String word : words) {
       if (word.indexOf('=') < 0) {
@@ -103,7 +101,7 @@ public final class MemberCommand implements Subcommand {
   /// learner. Once the new node has caught up, the second change lets it vote in the place of the
   /// old node, so that the number of voters stays the same. If the new node has the address of the
   /// old node, the old node no longer runs, and the first change already removes it.
-  private static ExitCode replace(ClusterClient cluster, List<String> words, Report report)
+  private static ExitCode replace(AdminClient cluster, List<String> words, Report report)
       throws ClusterException {
     String newcomer = words.getLast();
     int equals = newcomer.indexOf('=');
@@ -122,7 +120,7 @@ public final class MemberCommand implements Subcommand {
           "node " + old + " is not a member", "'raftctl member ls' lists the members");
     }
     Optional<Address> address =
-        cluster.status().node(old).map(NodeView::address).map(Address::parse);
+        cluster.status().node(old).map(ClusterStatus.Row::address).map(Address::parse);
     List<String> going = address.filter(wanted::isSameAs).isPresent() ? List.of(old) : List.of();
     cluster.changeMembers(new Members.Change(List.of(newcomer), List.of(), going));
     return promote(cluster, new Members.Change(List.of(), List.of(id), List.of(old)), report);
@@ -130,11 +128,11 @@ public final class MemberCommand implements Subcommand {
 
   /// Refuses new addresses for members that run elsewhere. A running node enters its own address in
   /// the log again, so the change would not last.
-  private static void requireNoMove(ClusterClient cluster, List<String> words)
+  private static void requireNoMove(AdminClient cluster, List<String> words)
       throws ClusterException {
-    ClusterView view = cluster.status();
+    ClusterStatus status = cluster.status();
     List<Address> known =
-        view.nodes().stream()
+        status.nodes().stream()
             .flatMap(node -> Stream.ofNullable(node.address()))
             .map(Address::parse)
             .toList();
@@ -144,7 +142,8 @@ public final class MemberCommand implements Subcommand {
       if (isName || wanted.isAnyHost() || known.stream().anyMatch(wanted::isSameAs)) {
         continue; // It may be no new address, or the leader refuses it.
       }
-      NodeView node = view.node(id(word)).filter(NodeView::reachable).orElse(null);
+      ClusterStatus.Row node =
+          status.node(id(word)).filter(ClusterStatus.Row::reachable).orElse(null);
       if (node != null && hasHost(node) && !answers(cluster, node.id(), wanted)) {
         throw ClusterException.denied(
             "node %s runs at %s, and a running node keeps its address"
@@ -156,15 +155,15 @@ public final class MemberCommand implements Subcommand {
 
   /// Whether the node's address names a host. A node without such an address takes the one that the
   /// log gets.
-  private static boolean hasHost(NodeView node) {
+  private static boolean hasHost(ClusterStatus.Row node) {
     String address = node.address();
     return address != null && !Address.parse(address).isAnyHost();
   }
 
   /// Whether the node answers at this address. Its host may have several addresses.
-  private static boolean answers(ClusterClient cluster, String id, Address at) {
+  private static boolean answers(AdminClient cluster, String id, Address at) {
     try {
-      return cluster.reach(new Endpoint(at.host(), at.port())).view().id().equals(id);
+      return cluster.reachAt(at).report().id().equals(id);
     } catch (ClusterException e) {
       return false;
     }
@@ -181,30 +180,30 @@ public final class MemberCommand implements Subcommand {
 
   /// Learners can vote once they have caught up. A learner that does not catch up is usually not
   /// running. The error then says how to start it.
-  private static ExitCode promote(ClusterClient cluster, Members.Change change, Report report)
+  private static ExitCode promote(AdminClient cluster, Members.Change change, Report report)
       throws ClusterException {
-    ClusterView view = cluster.status();
+    ClusterStatus status = cluster.status();
     try {
       return print(cluster.changeMembers(change), report);
     } catch (ClusterException e) {
       ErrorCode code = e.problem().code();
-      Optional<NodeView> silent =
+      Optional<ClusterStatus.Row> silent =
           change.promote().stream()
-              .flatMap(id -> view.node(id).stream())
+              .flatMap(id -> status.node(id).stream())
               .filter(node -> !node.reachable())
               .findFirst();
       boolean open = code == ErrorCode.UNAVAILABLE || code == ErrorCode.INDETERMINATE;
       throw open && silent.isPresent()
-          ? new ClusterException(notStarted(code, silent.get(), view))
+          ? new ClusterException(notStarted(code, silent.get(), status))
           : e;
     }
   }
 
-  private static Problem notStarted(ErrorCode code, NodeView node, ClusterView view) {
+  private static Problem notStarted(ErrorCode code, ClusterStatus.Row node, ClusterStatus status) {
     String member =
-        view.nodes().stream()
-            .filter(NodeView::reachable)
-            .map(NodeView::address)
+        status.nodes().stream()
+            .filter(ClusterStatus.Row::reachable)
+            .map(ClusterStatus.Row::address)
             .findFirst()
             .orElse("HOST:PORT");
     return new Problem(
@@ -217,7 +216,7 @@ public final class MemberCommand implements Subcommand {
                 node.id(),
                 node.address(),
                 member,
-                view.cluster(),
+                status.cluster(),
                 TlsIdentity.ofProcess() == null
                     ? ""
                     : " --tls-ca FILE --tls-cert FILE --tls-key FILE"));

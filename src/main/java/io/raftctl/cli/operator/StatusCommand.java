@@ -1,17 +1,16 @@
 package io.raftctl.cli.operator;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.ClusterView;
-import io.raftctl.client.NodeView;
 import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,26 +67,26 @@ public final class StatusCommand implements Subcommand {
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     boolean watching = Boolean.TRUE.equals(watch.getValue());
     return watching ? watch(cluster, report) : once(cluster, report);
   }
 
-  private static ExitCode once(ClusterClient cluster, Report report) throws ClusterException {
-    ClusterView view = cluster.status();
-    show(view, report);
-    return view.leader() == null ? ExitCode.NEGATIVE : ExitCode.DONE;
+  private static ExitCode once(AdminClient cluster, Report report) throws ClusterException {
+    ClusterStatus status = cluster.status();
+    show(status, report);
+    return status.leader() == null ? ExitCode.NEGATIVE : ExitCode.DONE;
   }
 
   /// Ends with the process, or when the output is closed.
-  private ExitCode watch(ClusterClient cluster, Report report) {
+  private ExitCode watch(AdminClient cluster, Report report) {
     Duration pause = interval.getValue();
     String repaint = !report.json() && onTerminal() ? REPAINT : "";
     while (!report.console().isClosed()) {
       try {
-        ClusterView view = cluster.status();
+        ClusterStatus status = cluster.status();
         report.console().out().print(repaint);
-        show(view, report);
+        show(status, report);
       } catch (ClusterException e) {
         report.console().out().print(repaint);
         report.fail(e.problem());
@@ -109,40 +108,42 @@ public final class StatusCommand implements Subcommand {
     return console != null && console.isTerminal();
   }
 
-  private static void show(ClusterView view, Report report) {
+  private static void show(ClusterStatus status, Report report) {
     if (report.json()) {
-      report.line(json(view));
+      report.line(status.json());
       return;
     }
-    String leader = view.leader() == null ? "no leader" : "leader " + view.leader();
-    report.line("cluster " + view.cluster() + ", " + leader + ", term " + view.term());
-    table(view).lines().forEach(report::line);
-    String earlier = view.earlierReleases();
+    String leader = status.leader() == null ? "no leader" : "leader " + status.leader();
+    report.line("cluster " + status.cluster() + ", " + leader + ", term " + status.term());
+    table(status).lines().forEach(report::line);
+    String earlier = status.earlierReleases();
     if (!earlier.isEmpty()) {
       report.line(earlier + "; the cluster uses new formats after the upgrade of all nodes");
     }
-    for (NodeView node : view.nodes()) {
-      if (node.id().equals(view.leader()) && isFar(node)) {
+    for (NodeReport node : status.reports()) {
+      if (node.id().equals(status.leader()) && isFar(node)) {
         report.line("round trips of the leader, node " + node.id() + ": " + roundTrips(node));
       }
       node.conditions().forEach(report::line);
     }
   }
 
-  private static boolean isFar(NodeView node) {
-    return node.roundTripMicros().values().stream().anyMatch(micros -> micros >= FAR_MICROS);
+  private static boolean isFar(NodeReport node) {
+    return node.details().roundTripMicros().values().stream()
+        .anyMatch(micros -> micros >= FAR_MICROS);
   }
 
-  private static String roundTrips(NodeView node) {
-    return node.roundTripMicros().entrySet().stream()
+  private static String roundTrips(NodeReport node) {
+    return node.details().roundTripMicros().entrySet().stream()
         .map(peer -> "%d ms to node %s".formatted(peer.getValue() / 1_000, peer.getKey()))
         .collect(Collectors.joining(", "));
   }
 
-  private static Table table(ClusterView view) {
+  private static Table table(ClusterStatus status) {
     Table table = new Table(COLUMNS.stream().map(StatusCommand::heading).toArray(String[]::new));
-    for (NodeView node : view.nodes()) {
-      table.row(COLUMNS.stream().map(it -> cell(node.json().get(it))).toArray(String[]::new));
+    for (ClusterStatus.Row node : status.nodes()) {
+      JsonObject json = node.json();
+      table.row(COLUMNS.stream().map(it -> cell(json.get(it))).toArray(String[]::new));
     }
     return table;
   }
@@ -157,16 +158,5 @@ public final class StatusCommand implements Subcommand {
       case Boolean yes -> yes ? "yes" : "no";
       default -> value.toString();
     };
-  }
-
-  private static JsonObject json(ClusterView view) {
-    JsonArray nodes = new JsonArray();
-    view.nodes().forEach(node -> nodes.add(node.json()));
-    JsonObject json = new JsonObject();
-    json.put("cluster", view.cluster());
-    json.put("leader", view.leader());
-    json.put("term", view.term());
-    json.put("nodes", nodes);
-    return json;
   }
 }

@@ -9,7 +9,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -75,7 +75,7 @@ public final class TokenCommand implements Subcommand {
     return switch (wanted) {
       case "create" -> create(report);
       case "revoke" -> revoke(words, report);
-      default -> print(client.client(report.console()).tokens(), report);
+      default -> print(client.admin(report.console()).tokens(), report);
     };
   }
 
@@ -89,7 +89,7 @@ public final class TokenCommand implements Subcommand {
     Set<ClientRole> granted = Options.read(() -> ClientRole.listed(roles.getValue()));
     String token = Tokens.create();
     String hash = Tokens.hash(token);
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     TokenList now =
         cluster.createToken(
             hash,
@@ -118,7 +118,7 @@ public final class TokenCommand implements Subcommand {
   }
 
   /// Revokes a new token that could not be printed. Nobody can use it, and it would stay valid.
-  private static ExitCode revokeUnprinted(ClusterClient cluster, String id, Report report) {
+  private static ExitCode revokeUnprinted(AdminClient cluster, String id, Report report) {
     String unprinted = "the new token " + id + " could not be written to standard output";
     try {
       warn(cluster.revokeToken(id), "may still accept the token", report);
@@ -136,7 +136,7 @@ public final class TokenCommand implements Subcommand {
   }
 
   private ExitCode revoke(List<String> words, Report report) throws ClusterException, IOException {
-    ClusterClient cluster = client.client(report.console());
+    AdminClient cluster = client.admin(report.console());
     TokenList now = cluster.tokens();
     for (String word : words) {
       if (now.tokens().stream().noneMatch(token -> token.id().equals(word))) {

@@ -1,7 +1,9 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Convergence;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
@@ -10,17 +12,12 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClientSession;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.ClusterView;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.NodeView;
-import io.raftctl.client.wire.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,8 +77,7 @@ public final class WaitCommand implements Subcommand {
     while (true) {
       Duration left = deadline.atMost(statusMax).remaining();
       try {
-        JsonObject reached =
-            check.of(new ClusterClient(endpoints, left, new ClientSession()).status());
+        JsonObject reached = check.of(new AdminClient(endpoints, left).status());
         answered = true;
         if (reached != null) {
           print(reached, report);
@@ -111,7 +107,7 @@ public final class WaitCommand implements Subcommand {
   /// A condition for a cluster.
   private interface Check {
     /// The state that was reached, or null if it is not reached yet.
-    @Nullable JsonObject of(ClusterView view);
+    @Nullable JsonObject of(ClusterStatus status);
   }
 
   private static long index(String wanted) throws ClusterException {
@@ -123,51 +119,29 @@ public final class WaitCommand implements Subcommand {
     return Long.parseLong(index.group(1));
   }
 
-  private static @Nullable JsonObject leader(ClusterView view) {
-    return view.leader() == null
+  private static @Nullable JsonObject leader(ClusterStatus status) {
+    return status.leader() == null
         ? null
-        : JsonObject.builder().value("leader", view.leader()).value("term", view.term()).done();
+        : JsonObject.builder().value("leader", status.leader()).value("term", status.term()).done();
   }
 
   private static Check converged(Convergence convergence) {
-    return view ->
-        convergence.reached(observation(view), List.of())
+    return status ->
+        convergence.reached(status.observation(), List.of())
             ? at(convergence.index(), convergence.term())
             : null;
   }
 
   private static Check applied(long index) {
-    return view -> {
-      Observation observation = observation(view);
+    return status -> {
+      Observation observation = status.observation();
       List<String> nodes = observation.answers().stream().map(NodeReport::id).toList();
-      return observation.caughtUp(nodes, index) ? at(index, view.term()) : null;
+      return observation.caughtUp(nodes, index) ? at(index, status.term()) : null;
     };
   }
 
   private static JsonObject at(long index, long term) {
     return JsonObject.builder().value("index", index).value("term", term).done();
-  }
-
-  private static Observation observation(ClusterView view) {
-    TreeSet<String> voters = new TreeSet<>(view.ids());
-    TreeSet<String> silent = new TreeSet<>(view.ids());
-    List<NodeReport> answers =
-        view.nodes().stream()
-            .filter(NodeView::reachable)
-            .map(node -> report(node, view.leader()))
-            .toList();
-    answers.forEach(node -> silent.remove(node.id()));
-    view.nodes().stream()
-        .filter(node -> "learner".equals(node.role()))
-        .forEach(node -> voters.remove(node.id()));
-    return new Observation(voters, answers, silent);
-  }
-
-  /// Adds the leader, which the view names only once and not for each node.
-  private static NodeReport report(NodeView node, @Nullable String leader) {
-    JsonObject json = new JsonObject(node.json());
-    json.put("leader", leader);
-    return NodeReport.of(json);
   }
 
   /// The text is the same as that of `wait` at the prompt.

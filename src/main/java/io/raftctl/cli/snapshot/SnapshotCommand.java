@@ -68,7 +68,7 @@ public final class SnapshotCommand implements Subcommand {
           "snapshot " + chosen + " needs a file", "see 'raftctl snapshot --help'");
     }
     return switch (chosen) {
-      case "save" -> new SnapshotSave(client.client(report.console()), report).save(name);
+      case "save" -> new SnapshotSave(client.admin(report.console()), report).save(name);
       case "verify" -> files.verify(name);
       default -> restore(files, name, report);
     };

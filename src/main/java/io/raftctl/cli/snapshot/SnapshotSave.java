@@ -5,10 +5,10 @@ import io.raftctl.api.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
+import io.raftctl.client.AdminClient.SnapshotStream;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.SnapshotStream;
-import io.raftctl.client.wire.InterruptibleRead;
+import io.raftctl.client.InterruptibleRead;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import java.io.FilterInputStream;
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// `snapshot save`: saves the state of a running cluster, and checks it on arrival.
 final class SnapshotSave {
-  private final ClusterClient cluster;
+  private final AdminClient cluster;
   private final Report report;
 
-  SnapshotSave(ClusterClient cluster, Report report) {
+  SnapshotSave(AdminClient cluster, Report report) {
     this.cluster = cluster;
     this.report = report;
   }

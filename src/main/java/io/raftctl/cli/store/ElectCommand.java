@@ -10,9 +10,10 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WatchFeed;
+import io.raftctl.client.store.logic.LockClaim;
 import io.raftctl.server.etcd.KeyJson;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
@@ -145,11 +146,11 @@ public final class ElectCommand implements Subcommand {
   private ExitCode observe(List<String> words, StoreClient store, Report report)
       throws ClusterException, InterruptedException {
     String election = name.getValue();
-    KeyRange all = Candidate.all(election);
+    KeyRange all = LockClaim.all(election);
     KeyValue last = null;
     while (!report.console().isClosed()) {
       StoreClient.Pairs now = store.read(Request.Range.of(all), false);
-      KeyValue leader = Candidate.winner(election, now.pairs());
+      KeyValue leader = LockClaim.winner(election, now.pairs());
       if (!Objects.equals(leader, last)) {
         tell(leader, words, report);
       }

@@ -1,15 +1,14 @@
 package io.raftctl.cli.store;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.WatchFeed;
-import io.raftctl.client.WatchFeed.Changes;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WatchFeed;
+import io.raftctl.client.store.WatchFeed.Changes;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
@@ -50,8 +49,7 @@ public final class HistoryCommand implements Subcommand {
       Changes changes;
       do {
         changes = feed.take();
-        for (JsonObject event : changes.events()) {
-          KeyValue pair = StoreClient.changed(event);
+        for (KeyValue pair : changes.events()) {
           if (pair.modRevision() <= last) {
             KeyText.change(pair, false, report);
             found = true;

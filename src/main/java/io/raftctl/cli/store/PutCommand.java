@@ -84,7 +84,7 @@ public final class PutCommand implements Subcommand {
       return Submission.submit(cluster, command, report);
     }
     Bytes content = file.getValue() == null ? Bytes.of(words.getLast()) : read(report.console());
-    return put(Bytes.of(words.getFirst()), content, new StoreClient(cluster), report);
+    return put(Bytes.of(words.getFirst()), content, new StoreClient(cluster.series()), report);
   }
 
   /// Refuses two options that set the same thing.

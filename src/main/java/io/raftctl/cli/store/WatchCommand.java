@@ -9,8 +9,8 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WatchFeed;
 import io.raftctl.server.etcd.KeyJson;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
@@ -80,8 +80,7 @@ public final class WatchCommand implements Subcommand {
     StoreClient store = new StoreClient(client.client(report.console()));
     try (WatchFeed feed = store.watch(keys, StoreOptions.number(from), false)) {
       while (!report.console().isClosed()) { // This also flushes the output.
-        for (JsonObject event : feed.take().events()) {
-          KeyValue change = StoreClient.changed(event);
+        for (KeyValue change : feed.take().events()) {
           if (words.isEmpty()) {
             KeyText.change(change, many, report);
           } else {

@@ -44,6 +44,10 @@ public final class Failover {
     return refusal;
   }
 
+  public boolean isInOutage() {
+    return inOutage;
+  }
+
   public void succeeded() {
     failed.clear();
     inOutage = false;

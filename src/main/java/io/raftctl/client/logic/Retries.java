@@ -198,8 +198,7 @@ public final class Retries {
   }
 
   private static GiveUp unknown(Failure doubt) {
-    Problem reason = doubt.problem();
-    return new GiveUp(new Problem(ErrorCode.INDETERMINATE, reason.message(), reason.hint()));
+    return new GiveUp(doubt.problem().withCode(ErrorCode.INDETERMINATE));
   }
 
   /// A time limit in a message, such as `5s` or `400ms`.

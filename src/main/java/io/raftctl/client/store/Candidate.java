@@ -1,42 +1,37 @@
 package io.raftctl.client.store;
 
-import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.WatchFeed;
+import io.raftctl.client.store.logic.LeaseTimer;
+import io.raftctl.client.store.logic.LockClaim;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A client that waits for a lock or takes part in an election.
-///
-/// Each candidate has a key `NAME/LEASE`, which is deleted when its lease ends. The oldest key
-/// wins. Clients of etcd use the same keys, so `etcdctl lock` and `etcdctl elect` compete with
-/// these commands. They also wait for older keys below `NAME/` that belong to no candidate. So a
-/// client of etcd may wait longer than a client of this class, but two never win at once.
+/// A client that waits for a lock or takes part in an election. Threads of its own renew its lease
+/// and guard its key, and its [LockClaim] decides.
 public final class Candidate implements AutoCloseable {
+  private static final Duration WATCH_PAUSE = Duration.ofMillis(100);
+
   private final StoreClient store;
   private final Leases leases;
-  private final String name;
-  private final long lease;
-  private final Duration ttl;
-  private final LeaseKeeper keeper;
+  private final LeaseTimer timer;
+  private final LockClaim claim;
+  private final Thread renewer;
 
-  /// The key of this candidate, and the revision that created it.
-  private final Bytes key;
-
-  private final long revision;
+  /// Reaches 0 when a thread finds the claim lost.
+  private final CountDownLatch loss = new CountDownLatch(1);
 
   /// A revision at which the key was the oldest; 0 before that.
   private volatile long victory;
@@ -47,6 +42,11 @@ public final class Candidate implements AutoCloseable {
   /// Why the last attempt to read or watch the older keys has failed; null if it has not.
   private volatile @Nullable ClusterException unread;
 
+  /// A step of a thread.
+  private interface Task {
+    void run() throws ClusterException;
+  }
+
   /// Creates the key.
   ///
   /// @param value the value of the key, for observers
@@ -55,17 +55,15 @@ public final class Candidate implements AutoCloseable {
       throws ClusterException {
     this.store = store;
     this.leases = new Leases(store);
-    this.name = name;
-    this.ttl = ttl;
-    long begin = System.nanoTime();
-    this.lease = leases.grant(ttl);
-    this.keeper = new LeaseKeeper(leases, lease, ttl, begin);
-    this.key = Bytes.of(name + "/" + Long.toHexString(lease));
+    this.timer = new LeaseTimer(ttl, System.nanoTime());
+    long lease = leases.grant(ttl);
+    this.renewer = repeat(() -> until(timer.renewAtNanos()), () -> renew(lease));
     try {
-      Request.Put put = new Request.Put(key, value, lease, false, false, false);
-      this.revision = store.write(put).result().revision();
+      Request.Put put =
+          new Request.Put(LockClaim.key(name, lease), value, lease, false, false, false);
+      this.claim = new LockClaim(name, lease, store.write(put).result().revision(), timer);
     } catch (ClusterException e) {
-      keeper.close(); // If the key exists, it is deleted with its lease.
+      renewer.interrupt(); // If the key exists, it is deleted with its lease.
       throw e.problem().code() == ErrorCode.INDETERMINATE
           ? ClusterException.unavailable(
               "no node has answered in time, so nothing was run",
@@ -74,42 +72,56 @@ public final class Candidate implements AutoCloseable {
     }
   }
 
-  /// The range with the keys of all candidates. It may also have other keys.
-  public static KeyRange all(String name) {
-    return KeyRange.prefix(Bytes.of(name + "/"));
+  /// Runs a task after each pause, until the claim is lost or the new thread is interrupted.
+  private Thread repeat(Supplier<Duration> pause, Task task) {
+    Runnable loop =
+        () -> {
+          try {
+            while (!loss.await(pause.get().toNanos(), TimeUnit.NANOSECONDS) && !isLost()) {
+              try {
+                task.run();
+              } catch (ClusterException e) {
+                // It is repeated. If no node answers, the time of the lease runs out.
+              }
+              var _ = isLost(); // Ends the wait of others at once.
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        };
+    return Thread.ofPlatform().daemon().name("candidate").start(loop);
   }
 
-  /// The key of the winner, which is the oldest key of a candidate.
-  ///
-  /// @param keys the keys in [#all]
-  public static @Nullable KeyValue winner(String name, List<KeyValue> keys) {
-    return keys.stream()
-        .filter(key -> isOfCandidate(name, key))
-        .min(Comparator.comparingLong(KeyValue::createRevision))
-        .orElse(null);
+  private static Duration until(long nanos) {
+    return new Deadline(nanos).remaining();
   }
 
-  /// Whether a key is named after its lease. A negative id has a minus sign in keys of etcd's
-  /// clients, and none in those of some releases of raftctl.
-  private static boolean isOfCandidate(String name, KeyValue key) {
-    long id = key.lease();
-    return id != 0
-        && Stream.of(Long.toString(id, 16), Long.toHexString(id))
-            .anyMatch(text -> key.key().equals(Bytes.of(name + "/" + text)));
+  private void renew(long lease) {
+    long sent = System.nanoTime();
+    try {
+      boolean exists = leases.renew(lease) > 0;
+      timer.answered(sent, exists, System.nanoTime());
+    } catch (ClusterException e) {
+      timer.failed(System.nanoTime());
+    }
   }
 
   public Bytes key() {
-    return key;
+    return claim.key();
   }
 
   /// A number that is higher than the number of each earlier winner.
   public long fence() {
-    return revision;
+    return claim.fence();
   }
 
   /// Whether the key may be gone.
   public boolean isLost() {
-    return keeper.isLost();
+    boolean lost = timer.isLost(System.nanoTime());
+    if (lost) {
+      loss.countDown();
+    }
+    return lost;
   }
 
   /// A revision at which this candidate had won; 0 before its victory.
@@ -124,118 +136,122 @@ public final class Candidate implements AutoCloseable {
   /// @return whether it has won in time
   public boolean awaitVictory(@Nullable Duration atMost)
       throws ClusterException, InterruptedException {
-    CompletableFuture<@Nullable ClusterException> end = new CompletableFuture<>();
-    Thread waiting =
-        Thread.ofPlatform()
-            .daemon()
-            .name("candidate")
-            .start(
-                () -> {
-                  end.complete(won());
-                  firstRead.countDown();
-                });
+    FutureTask<Long> won =
+        new FutureTask<>(this::win) {
+          @Override
+          protected void done() {
+            firstRead.countDown();
+          }
+        };
+    Thread waiting = Thread.ofPlatform().daemon().name("candidate").start(won);
     try {
       firstRead.await();
-      ClusterException failure =
-          atMost == null ? end.get() : end.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
-      if (failure != null) {
-        throw failure;
-      }
+      victory = atMost == null ? won.get() : won.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
       return true;
     } catch (TimeoutException e) {
-      waiting.interrupt();
       ClusterException unknown = unread;
       if (unknown != null) {
         throw unknown;
       }
       return false;
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof ClusterException failure) {
+        throw failure;
+      }
       throw new IllegalStateException(e);
+    } finally {
+      waiting.interrupt();
     }
   }
 
-  /// Waits without a limit.
-  ///
-  /// @return null after the victory, otherwise the reason why there is none
-  private @Nullable ClusterException won() {
-    while (true) {
+  /// Waits without a limit, and returns the revision of the victory.
+  private long win() throws ClusterException {
+    LockClaim.Standing standing = null;
+    while (!(standing instanceof LockClaim.Lost)) {
       try {
-        StoreClient.Pairs now = store.read(Request.Range.of(all(name)), false);
-        List<KeyValue> keys = now.pairs();
-        if (isLost() || keys.stream().noneMatch(this::isOwn)) {
-          return ClusterException.unavailable(
-              "the key was deleted during the wait, or its lease ended", "try again");
+        StoreClient.Pairs now = store.read(Request.Range.of(LockClaim.all(claim.name())), false);
+        standing = claim.standing(now.pairs(), System.nanoTime());
+        if (standing instanceof LockClaim.Won) {
+          return now.revision();
         }
-        KeyValue older =
-            keys.stream()
-                .filter(it -> it.createRevision() < revision && isOfCandidate(name, it))
-                .max(Comparator.comparingLong(KeyValue::createRevision))
-                .orElse(null);
-        if (older == null) {
-          victory = now.revision();
-          return null;
+        if (standing instanceof LockClaim.Behind(Bytes older)) {
+          unread = null;
+          firstRead.countDown();
+          awaitDeletion(older, now.revision() + 1);
         }
-        unread = null;
-        firstRead.countDown();
-        awaitDeletion(older.key(), now.revision() + 1);
       } catch (ClusterException e) {
         if (e.problem().code() == ErrorCode.NEGATIVE) {
-          continue; // The watch has met a compaction or a restore, so look again.
+          continue; // The watch has met a compaction or a restore, so the keys are read again.
         }
-        boolean passes = e.problem().code() == ErrorCode.UNAVAILABLE; // Until the lease ends.
-        if (!passes || isLost() || Thread.currentThread().isInterrupted()) {
-          return e;
+        boolean isTemporary = e.problem().code() == ErrorCode.UNAVAILABLE;
+        if (!isTemporary || isLost() || Thread.currentThread().isInterrupted()) {
+          throw e;
         }
         unread = e;
         firstRead.countDown();
       }
     }
+    throw ClusterException.unavailable(
+        "the key was deleted during the wait, or its lease ended", "try again");
   }
 
   private void awaitDeletion(Bytes older, long from) throws ClusterException {
     try (WatchFeed feed = store.watch(KeyRange.key(older), from, false)) {
-      while (!isLost()) {
-        for (JsonObject event : feed.take().events()) {
-          if (StoreClient.changed(event).isDeletion()) {
-            return;
-          }
-        }
+      boolean deleted = false;
+      while (!deleted && !isLost()) {
+        deleted = feed.take().events().stream().anyMatch(KeyValue::isDeletion);
       }
     }
   }
 
-  /// Whether a key is this candidate's. It is not after its deletion, or after a put that gives it
-  /// another lease.
-  private boolean isOwn(KeyValue pair) {
-    return pair.key().equals(key) && pair.createRevision() == revision && pair.lease() == lease;
-  }
-
   /// Waits until the key of this winner may be gone.
   public void awaitLoss() throws InterruptedException {
-    try (KeyGuard _ = new KeyGuard(store, key, this::isOwn, ttl.dividedBy(3), keeper::lose)) {
-      keeper.awaitLoss();
+    List<Thread> guards =
+        List.of(repeat(() -> WATCH_PAUSE, this::watchKey), repeat(timer::interval, this::readKey));
+    try {
+      while (!isLost()) {
+        var _ = loss.await(until(timer.certainUntilNanos()).toNanos(), TimeUnit.NANOSECONDS);
+      }
+    } finally {
+      guards.forEach(Thread::interrupt);
+    }
+  }
+
+  /// Returns the revision of the read.
+  private long readKey() throws ClusterException {
+    StoreClient.Pairs now = store.read(Request.Range.of(KeyRange.key(key())), false);
+    claim.keyRead(now.pairs());
+    return now.revision();
+  }
+
+  /// Ends with the loss, or by a failure such as a compaction.
+  private void watchKey() throws ClusterException {
+    try (WatchFeed feed = store.watch(KeyRange.key(key()), readKey() + 1, false)) {
+      while (!isLost()) {
+        claim.keyChanged(feed.take().events());
+      }
     }
   }
 
   /// Stops renewing the lease. The key is deleted when the lease ends, as if this process had died.
   public void abandon() {
-    keeper.close();
+    renewer.interrupt();
   }
 
   /// Ends the lease of a closed candidate if it was lost. After an outage the key may still exist,
   /// and would make all others wait for its whole time.
   public void revokeIfLost() {
     if (isLost()) {
-      leases.revokeUnused(lease);
+      leases.revokeUnused(claim.lease());
     }
   }
 
   /// Deletes the key. If that fails, it is deleted when the lease ends.
   @Override
   public void close() {
-    keeper.close();
+    abandon();
     if (!isLost()) {
-      leases.revokeUnused(lease);
+      leases.revokeUnused(claim.lease());
     }
   }
 }

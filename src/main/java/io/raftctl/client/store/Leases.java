@@ -1,14 +1,12 @@
 package io.raftctl.client.store;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Json;
 import io.raftctl.client.ClusterException;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -63,17 +61,13 @@ public final class Leases {
   /// @return this time in seconds; 0 if the lease has ended
   public long renew(long lease) throws ClusterException {
     JsonObject reply = store.read("/v3/lease/keepalive", id(lease));
-    return StoreClient.number(reply.getObject("result", new JsonObject()), "TTL");
+    return Gateway.number(reply.getObject("result", new JsonObject()), "TTL");
   }
 
   /// The ids of all leases.
   public List<Long> all() throws ClusterException {
-    List<Long> ids = new ArrayList<>();
     JsonObject reply = store.read("/v3/lease/leases", new JsonObject());
-    for (Object lease : reply.getArray("leases", new JsonArray())) {
-      ids.add(StoreClient.number((JsonObject) lease, "ID"));
-    }
-    return ids;
+    return Gateway.objects(reply, "leases").map(lease -> Gateway.number(lease, "ID")).toList();
   }
 
   /// A lease with its remaining and its whole time in seconds.
@@ -84,15 +78,11 @@ public final class Leases {
     JsonObject request = id(id);
     request.put("keys", true);
     JsonObject reply = store.read("/v3/lease/timetolive", request);
-    if (StoreClient.number(reply, "TTL") < 0) {
+    if (Gateway.number(reply, "TTL") < 0) {
       return null;
     }
-    List<Bytes> keys = new ArrayList<>();
-    for (Object key : reply.getArray("keys", new JsonArray())) {
-      keys.add(Bytes.wrap(Base64.getDecoder().decode((String) key)));
-    }
-    return new TimedLease(
-        StoreClient.number(reply, "TTL"), StoreClient.number(reply, "grantedTTL"), keys);
+    List<Bytes> keys = Json.texts(reply, "keys").stream().map(Gateway::bytes).toList();
+    return new TimedLease(Gateway.number(reply, "TTL"), Gateway.number(reply, "grantedTTL"), keys);
   }
 
   private static JsonObject id(long lease) {

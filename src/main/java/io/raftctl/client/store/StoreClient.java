@@ -1,14 +1,18 @@
 package io.raftctl.client.store;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.Indeterminate;
 import io.raftctl.client.Outcome.NotApplied;
-import io.raftctl.client.WatchFeed;
+import io.raftctl.client.logic.Retries;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
@@ -19,7 +23,6 @@ import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.ResultFormat;
 import io.raftctl.store.keyspace.StoreException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -48,9 +51,10 @@ public final class StoreClient {
   ///
   /// @throws ClusterException also if the store refuses the request
   public Written write(Request request) throws ClusterException {
-    requireStore();
+    ClusterClient series = cluster.series();
+    requireStore(series, false);
     Done done =
-        switch (cluster.submit(RequestFormat.encode(request))) {
+        switch (series.submit(RequestFormat.encode(request))) {
           case Done applied -> applied;
           case NotApplied no -> throw new ClusterException(no.problem());
           case Indeterminate unknown -> throw new ClusterException(unknown.problem());
@@ -65,12 +69,12 @@ public final class StoreClient {
   /// Fails if the cluster has no store with revisions. Without this check before a write, the
   /// program of `--exec` would get the bytes of the request, and an earlier release would log a
   /// command that it does not understand.
-  private void requireStore() throws ClusterException {
+  private void requireStore(ClusterClient client, boolean stale) throws ClusterException {
     if (hasRevisions) {
       return;
     }
-    JsonObject status = read("/v3/maintenance/status", new JsonObject(), cluster.etcdReads(true));
-    if (revisionIn(status) == 0) {
+    if (Gateway.revision(new Reads(client, stale).read("/v3/maintenance/status", new JsonObject()))
+        == 0) {
       var _ = revision(); // Waits until the leader has revisions, or fails.
     }
   }
@@ -90,27 +94,9 @@ public final class StoreClient {
 
   /// Like [#range], but also returns the newest revision.
   public Pairs read(Request.Range range, boolean stale) throws ClusterException {
-    ClusterClient.EtcdReads reads = cluster.etcdReads(stale);
-    return new LongRead(range, part -> pairs(read(RANGE, json(part, stale), reads))).run();
-  }
-
-  private static JsonObject json(Request.Range range, boolean stale) {
-    JsonObject request = new JsonObject();
-    request.put("key", base64(range.keys().start()));
-    request.put("range_end", base64(range.keys().end()));
-    request.put("revision", String.valueOf(range.revision()));
-    request.put("limit", String.valueOf(range.limit()));
-    request.put("keys_only", range.keysOnly());
-    request.put("serializable", stale);
-    return request;
-  }
-
-  private static Pairs pairs(JsonObject reply) {
-    List<KeyValue> pairs = new ArrayList<>();
-    for (Object pair : reply.getArray("kvs", new JsonArray())) {
-      pairs.add(pair((JsonObject) pair));
-    }
-    return new Pairs(revisionIn(reply), pairs, reply.getBoolean("more"));
+    Reads reads = new Reads(cluster.series(), stale);
+    return new LongRead(range, part -> Gateway.pairs(reads.read(RANGE, Gateway.json(part, stale))))
+        .run();
   }
 
   /// The exact value of a key; null if it does not exist, or if the cluster has no store.
@@ -143,7 +129,8 @@ public final class StoreClient {
   private @Nullable List<KeyValue> pairsOfStore(Request.Range range, boolean stale)
       throws ClusterException {
     try {
-      return pairs(cluster.etcdReads(stale).read(RANGE, json(range, stale))).pairs();
+      return Gateway.pairs(new Reads(cluster, stale).send(RANGE, Gateway.json(range, stale)))
+          .pairs();
     } catch (ClusterException e) {
       if (e.problem().code() == ErrorCode.NOT_FOUND) {
         return null;
@@ -152,73 +139,79 @@ public final class StoreClient {
     }
   }
 
-  /// The changes of keys from a revision on. [#changed] reads the events.
+  /// The changes of keys from a revision on.
   ///
   /// @param from the first revision; 0 to begin with the next change
   /// @param skipsCompacted whether to continue with the oldest revision that is left if the next
   ///   one was compacted; otherwise the feed fails
   public WatchFeed watch(KeyRange keys, long from, boolean skipsCompacted) throws ClusterException {
-    requireStore();
-    JsonObject range = new JsonObject();
-    range.put("key", base64(keys.start()));
-    range.put("range_end", base64(keys.end()));
-    return cluster.watch(range, from, skipsCompacted);
-  }
-
-  /// The key of an event after its change. A deletion has version 0.
-  public static KeyValue changed(JsonObject event) {
-    return pair(event.getObject("kv", new JsonObject()));
+    requireStore(cluster, true);
+    return new WatchFeed(cluster, keys, from, skipsCompacted);
   }
 
   /// The newest revision, from the reply to a query for a lease. Tokens with a prefix may send this
   /// query, but may not read every key.
   public long revision() throws ClusterException {
-    return revisionIn(read("/v3/lease/timetolive", new JsonObject(Map.of("ID", "1"))));
-  }
-
-  private static long revisionIn(JsonObject reply) {
-    return number(reply.getObject("header", new JsonObject()), "revision");
+    return Gateway.revision(read("/v3/lease/timetolive", new JsonObject(Map.of("ID", "1"))));
   }
 
   /// Sends a request that may safely arrive twice.
   JsonObject read(String route, JsonObject request) throws ClusterException {
-    return read(route, request, cluster.etcdReads(false));
+    return new Reads(cluster, false).read(route, request);
   }
 
-  private JsonObject read(String route, JsonObject request, ClusterClient.EtcdReads reads)
-      throws ClusterException {
-    try {
-      JsonObject reply = reads.read(route, request);
-      hasRevisions |= revisionIn(reply) > 0;
-      return reply;
-    } catch (ClusterException e) {
-      throw e.problem().code() == ErrorCode.NOT_FOUND
-          ? cluster.upgradeNeeded("has no store with revisions", e)
-          : e;
+  /// Requests to etcd's gateway that may safely arrive twice. They have one time limit together.
+  private final class Reads {
+    private final ClusterClient client;
+    private final Deadline deadline;
+
+    /// The node that gets all requests; null for the leader.
+    private final @Nullable Address node;
+
+    /// @param stale whether to ask the first node that answers, also if no leader is known. The
+    ///   requests themselves say whether the node may answer alone
+    Reads(ClusterClient client, boolean stale) throws ClusterException {
+      this.client = client;
+      this.deadline = client.deadline();
+      this.node = stale ? client.anyNode(deadline) : null;
     }
-  }
 
-  private static KeyValue pair(JsonObject json) {
-    return KeyValue.of(
-        bytes(json, "key"),
-        bytes(json, "value"),
-        number(json, "create_revision"),
-        number(json, "mod_revision"),
-        number(json, "version"),
-        number(json, "lease"));
-  }
+    /// Like [#send], but names the nodes that need an upgrade.
+    JsonObject read(String route, JsonObject request) throws ClusterException {
+      try {
+        JsonObject reply = send(route, request);
+        hasRevisions |= Gateway.revision(reply) > 0;
+        return reply;
+      } catch (ClusterException e) {
+        throw e.problem().code() == ErrorCode.NOT_FOUND
+            ? new AdminClient(client).upgradeNeeded("has no store with revisions", e)
+            : e;
+      }
+    }
 
-  /// The gateway leaves out fields that are empty or 0.
-  private static Bytes bytes(JsonObject json, String field) {
-    return Bytes.wrap(Base64.getDecoder().decode(json.getString(field, "")));
-  }
+    /// @throws ClusterException with [ErrorCode#NOT_FOUND] if the cluster has no store
+    JsonObject send(String route, JsonObject request) throws ClusterException {
+      ClusterClient.Call<JsonObject> call = asked -> send(asked, route, request);
+      return node == null
+          ? client.callLeader(Retries.Kind.READ, deadline, call)
+          : client.callNode(node, deadline, call);
+    }
 
-  static long number(JsonObject json, String field) {
-    return Long.parseLong(json.getString(field, "0"));
-  }
-
-  private static String base64(Bytes bytes) {
-    return Base64.getEncoder().encodeToString(bytes.toArray());
+    private static JsonObject send(NodeClient node, String route, JsonObject request)
+        throws ClusterException {
+      try {
+        // A failure after the first blank of a slow answer has the status 200.
+        return node.read(route, request, json -> json.has("code") ? null : json);
+      } catch (ClusterException e) {
+        throw e.problem().code() != ErrorCode.NOT_FOUND
+            ? e
+            : new ClusterException(
+                new Problem(
+                    ErrorCode.NOT_FOUND,
+                    node.address() + " has no store with revisions",
+                    "it runs a program (--exec), or an earlier release that needs an upgrade"));
+      }
+    }
   }
 
   /// The error for a request that the store refuses.

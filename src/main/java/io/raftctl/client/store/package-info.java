@@ -3,11 +3,10 @@
 /// ```
 /// StoreClient, Leases -> writes:  POST /v1/submit
 ///                     -> reads:   POST /v3/… (etcd's JSON gateway)
-///                     -> changes: client.WatchFeed
+///                     -> changes: WatchFeed, with logic/WatchCursor
 ///
 /// StoreClient -> LongRead: reads any number of keys in parts
-/// Candidate -> LeaseKeeper: renews the lease of its key
-///           -> KeyGuard: notices that the key is gone
+/// Candidate -> logic/LockClaim: renews the lease of its key, and notices that the key is gone
 /// ```
 ///
 /// Read [io.raftctl.client.store.StoreClient] first.

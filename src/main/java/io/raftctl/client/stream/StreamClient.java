@@ -5,17 +5,17 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.client.ClientSession;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.LeaderFinder;
-import io.raftctl.client.LeaderSearch;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.wire.Deadline;
-import io.raftctl.client.wire.Endpoint;
+import io.raftctl.client.logic.LeaderSearch;
+import io.raftctl.client.logic.LeaderSearch.Found;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.CommandOutcome;
 import io.raftctl.proto.v1.CommandRequest;
@@ -59,12 +59,18 @@ public final class StreamClient implements AutoCloseable {
   /// How many requests may be without an outcome at once.
   public static final int PENDING_MAX = 1 << 16;
 
+  private static final Problem CANCELLED =
+      new Problem(
+          ErrorCode.CANCELLED,
+          "the request was cancelled, and will never be applied",
+          "submit the command again, if it is still wanted");
+
   private static final int BATCH_MAX = 512;
   private static final long SWEEP_MILLIS = 20;
   private static final long PAUSE_MILLIS_MIN = 20;
   private static final int PAUSE_DOUBLED_MAX = 2;
 
-  private final LeaderFinder leaders;
+  private final ClusterClient cluster;
   private final Duration timeout;
   private final boolean stopsAtFirstFailure;
 
@@ -104,7 +110,11 @@ public final class StreamClient implements AutoCloseable {
   /// Whether nothing more may be sent, because a command was not done.
   private boolean stopped;
 
-  private @Nullable Endpoint hint;
+  /// The target of the last stream. All later ones go to the same cluster.
+  private @Nullable Found target;
+
+  /// The leader that a node has named since then.
+  private @Nullable Address hint;
 
   /// Searches since the last command was done.
   private int fruitless;
@@ -118,19 +128,19 @@ public final class StreamClient implements AutoCloseable {
   private final StreamConnection.Listener listener =
       new StreamConnection.Listener() {
         @Override
-        public void onReady(StreamConnection from) {
+        public void onReady() {
           pump();
         }
 
         @Override
-        public void onOutcomes(StreamConnection from, OutcomeBatch outcomes) {
+        public void onOutcomes(OutcomeBatch outcomes) {
           timeouts.restart(System.nanoTime());
           outcomes.getOutcomesList().forEach(StreamClient.this::onOutcome);
           pump();
         }
 
         @Override
-        public void onClosed(StreamConnection from, String why) {
+        public void onClosed(String why) {
           connection = null;
           reason = why;
           inFlight.lose();
@@ -138,7 +148,7 @@ public final class StreamClient implements AutoCloseable {
         }
 
         @Override
-        public void onRefused(StreamConnection from, Problem refusal) {
+        public void onRefused(Problem refusal) {
           connection = null;
           inFlight.refuseAll();
           abandon(refusal);
@@ -157,7 +167,7 @@ public final class StreamClient implements AutoCloseable {
   }
 
   private StreamClient(Endpoints endpoints, Duration timeout, boolean stopsAtFirstFailure) {
-    this.leaders = new LeaderFinder(endpoints);
+    this.cluster = new ClusterClient(endpoints, timeout);
     this.timeout = timeout;
     this.stopsAtFirstFailure = stopsAtFirstFailure;
     this.timeouts = new StreamTimeouts(timeout);
@@ -319,7 +329,7 @@ public final class StreamClient implements AutoCloseable {
         end(inFlight.remove(sequence), problem);
       }
       case NOT_LEADER -> {
-        hint = Endpoint.ofLeader(outcome.getNotLeader().getAddress());
+        hint = Address.endpointOrNull(outcome.getNotLeader().getAddress());
         reason = "the node is no longer the leader";
         inFlight.refuse(sequence);
       }
@@ -331,7 +341,7 @@ public final class StreamClient implements AutoCloseable {
       case CANCELLED -> {
         StreamRequest request = inFlight.done(sequence);
         if (request != null) {
-          settle(request, new Outcome.NotApplied(id(request), StreamProblems.cancelled()));
+          settle(request, new Outcome.NotApplied(id(request), CANCELLED));
         }
       }
       case FORGOTTEN -> forgotten(sequence);
@@ -363,7 +373,7 @@ public final class StreamClient implements AutoCloseable {
     reason = "the session has expired";
     sessionExpired = true;
     if (inFlight.isDoubtful(sequence)) {
-      end(inFlight.remove(sequence), StreamProblems.unavailable(reason));
+      end(inFlight.remove(sequence), unavailable(reason));
     } else {
       inFlight.refuse(sequence);
     }
@@ -374,10 +384,7 @@ public final class StreamClient implements AutoCloseable {
     leaving |= expired.stream().anyMatch(request -> inFlight.isDoubtful(request.sequence()));
     expired.forEach(
         request ->
-            end(
-                request,
-                StreamProblems.unavailable(
-                    "the cluster did not accept the request in time: " + reason)));
+            end(request, unavailable("the cluster did not accept the request in time: " + reason)));
   }
 
   /// Searches for the leader on another thread, because this waits for nodes and for the resolution
@@ -385,48 +392,59 @@ public final class StreamClient implements AutoCloseable {
   /// longer pause, up to a limit.
   private void search() {
     searching = true;
-    Endpoint known = hint;
+    Found known = hint == null || target == null ? null : target.at(hint);
+    String id = target == null ? "" : target.cluster();
     hint = null;
     long pause =
         fruitless == 0 ? 0 : PAUSE_MILLIS_MIN << Math.min(fruitless - 1, PAUSE_DOUBLED_MAX);
     fruitless++;
-    var _ = loop.schedule(() -> startSearch(known), pause, TimeUnit.MILLISECONDS);
+    var _ = loop.schedule(() -> startSearch(known, id), pause, TimeUnit.MILLISECONDS);
   }
 
-  private void startSearch(@Nullable Endpoint known) {
+  /// @param known the leader if a node has just named it
+  private void startSearch(@Nullable Found known, String clusterId) {
     Runnable search =
         () -> {
-          LeaderSearch.Found found = leaders.find(known, Deadline.after(timeout));
-          Endpoint leader = found.endpoint();
-          InetSocketAddress address =
-              leader == null ? null : new InetSocketAddress(leader.host(), leader.port());
-          var _ = onLoop(() -> onFound(address, found));
+          LeaderSearch.Result result =
+              known != null ? known : cluster.searchLeader(clusterId, cluster.deadline());
+          switch (result) {
+            case Found leader -> {
+              var address = new InetSocketAddress(leader.node().host(), leader.node().port());
+              var _ = onLoop(() -> onFound(leader, address, known == null));
+            }
+            case LeaderSearch.NotFound(Problem problem) -> {
+              var _ = onLoop(() -> onNotFound(problem));
+            }
+          }
         };
     Thread.ofPlatform().daemon().name("leader search").start(search);
   }
 
-  private void onFound(@Nullable InetSocketAddress address, LeaderSearch.Found found) {
+  private void onNotFound(Problem problem) {
     searching = false;
-    if (closed) {
-      return;
-    }
-    session.learn(found.commitIndex());
-    if (address == null && found.refusal() != null) {
-      abandon(found.refusal());
-      return;
-    }
-    if (address == null || address.isUnresolved()) {
-      reason = address == null ? found.reason() : address.getHostString() + " is not a known host";
+    if (problem.code() == ErrorCode.UNAVAILABLE) {
+      reason = problem.message();
       pump();
-      return;
+    } else {
+      abandon(cluster.endpoints().helped(problem));
     }
-    if (!session.isDated()) { // The session is new, and a hint comes without a commit index.
+  }
+
+  /// @param isFresh whether the commit index is from this search
+  private void onFound(Found leader, InetSocketAddress address, boolean isFresh) {
+    searching = false;
+    target = leader;
+    if (isFresh) {
+      session.learn(leader.commitIndex());
+    }
+    if (closed || address.isUnresolved() || !session.isDated()) {
+      reason = address.isUnresolved() ? leader.node().host() + " is not a known host" : reason;
       pump();
       return;
     }
     timeouts.connects(System.nanoTime());
-    reason = address.getHostString() + ":" + address.getPort() + " did not answer in time";
-    connection = new StreamConnection(address, loop, listener);
+    reason = leader.node() + " did not answer in time";
+    connection = new StreamConnection(leader.node(), address, loop, listener);
     connection.open();
   }
 
@@ -442,7 +460,7 @@ public final class StreamClient implements AutoCloseable {
 
   private void abandonUnsent(String why) {
     reason = why;
-    abandon(StreamProblems.unavailable(why));
+    abandon(unavailable(why));
   }
 
   /// Ends all requests that are not sent.
@@ -487,8 +505,12 @@ public final class StreamClient implements AutoCloseable {
     return new RequestId(session.id(), request.sequence());
   }
 
+  private static Problem unavailable(String why) {
+    return Problem.unavailable(why, "check the nodes with 'raftctl status'");
+  }
+
   private static Outcome notApplied(RequestId id, String why) {
-    return new Outcome.NotApplied(id, StreamProblems.unavailable(why));
+    return new Outcome.NotApplied(id, unavailable(why));
   }
 
   private void settle(StreamRequest request, Outcome outcome) {

@@ -8,7 +8,9 @@ import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
@@ -25,23 +27,24 @@ import org.jspecify.annotations.Nullable;
 final class StreamConnection {
   interface Listener {
     /// More can be sent.
-    void onReady(StreamConnection connection);
+    void onReady();
 
-    void onOutcomes(StreamConnection connection, OutcomeBatch outcomes);
+    void onOutcomes(OutcomeBatch outcomes);
 
     /// The stream has ended.
     ///
     /// @param reason what happened, as a part of a message
-    void onClosed(StreamConnection connection, String reason);
+    void onClosed(String reason);
 
     /// The node does not allow this client to send commands. It has accepted none of those without
     /// an outcome.
-    void onRefused(StreamConnection connection, Problem refusal);
+    void onRefused(Problem refusal);
   }
 
   private static final int WINDOW_BYTES = 4 << 20;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
+  private final Address node;
   private final InetSocketAddress address;
   private final EventLoop loop;
   private final Listener listener;
@@ -53,7 +56,9 @@ final class StreamConnection {
   /// How long it took to connect, or -1 before that.
   private long setUpNanos = -1;
 
-  StreamConnection(InetSocketAddress address, EventLoop loop, Listener listener) {
+  /// @param address the resolved address of the node
+  StreamConnection(Address node, InetSocketAddress address, EventLoop loop, Listener listener) {
+    this.node = node;
     this.address = address;
     this.loop = loop;
     this.listener = listener;
@@ -82,12 +87,9 @@ final class StreamConnection {
 
   void open() {
     String host = address.getAddress().getHostAddress();
-    if (Tokens.isExposedTo(host)) {
-      refused(
-          new Problem(
-              ErrorCode.DENIED,
-              name() + " would get the token in plain text",
-              "use TLS, with --tls-ca"));
+    Problem exposure = Exchange.exposure(host, node);
+    if (exposure != null) {
+      refused(exposure);
       return;
     }
     openedNanos = System.nanoTime();
@@ -136,14 +138,14 @@ final class StreamConnection {
   private void closed(String reason) {
     if (!closed) {
       close();
-      listener.onClosed(this, reason);
+      listener.onClosed(reason);
     }
   }
 
   private void refused(Problem refusal) {
     if (!closed) {
       close();
-      listener.onRefused(this, refusal);
+      listener.onRefused(refusal);
     }
   }
 
@@ -162,7 +164,7 @@ final class StreamConnection {
     private void ready() {
       if (!closed) {
         setUpNanos = setUpNanos < 0 ? System.nanoTime() - openedNanos : setUpNanos;
-        listener.onReady(StreamConnection.this);
+        listener.onReady();
       }
     }
 
@@ -173,7 +175,7 @@ final class StreamConnection {
 
     private void take(OutcomeBatch outcomes) {
       if (!closed) {
-        listener.onOutcomes(StreamConnection.this, outcomes);
+        listener.onOutcomes(outcomes);
       }
     }
 
@@ -185,17 +187,13 @@ final class StreamConnection {
         return;
       }
       String detail = status.getDescription() == null ? "" : " " + status.getDescription();
-      String reason = "the stream to " + name() + " broke: " + status.getCode() + detail;
+      String reason = "the stream to " + node + " broke: " + status.getCode() + detail;
       onLoop(() -> closed(reason));
     }
 
     @Override
     public void onCompleted() {
-      onLoop(() -> closed(name() + " ended the stream"));
+      onLoop(() -> closed(node + " ended the stream"));
     }
-  }
-
-  private String name() {
-    return address.getHostString() + ":" + address.getPort();
   }
 }

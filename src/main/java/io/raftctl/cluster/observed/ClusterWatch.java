@@ -3,6 +3,7 @@ package io.raftctl.cluster.observed;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.client.NodeClient;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,7 +52,7 @@ public final class ClusterWatch {
     answers.stream()
         .max(Comparator.comparing(AddressedReport::report, NodeReport.NEWEST_LOG_LAST))
         .map(AddressedReport::address)
-        .flatMap(address -> probes.getOrDefault(address, probe).members(address))
+        .flatMap(address -> probes.getOrDefault(address, probe).ask(address, NodeClient::members))
         .filter(latest -> latest.members().stream().anyMatch(Members.Member::votes))
         .ifPresent(latest -> members = latest);
     List<String> removed = removed();

@@ -4,7 +4,7 @@
 /// ClusterWatch -> NodeProbe -> the nodes
 ///      |
 ///      v
-/// observation.Observation: who leads, and whether the nodes agree
+/// api.Observation: who leads, and whether the nodes agree
 /// ```
 ///
 /// This package knows addresses, but no processes.

@@ -1,6 +1,5 @@
 package io.raftctl.torture.count;
 
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
@@ -28,7 +27,7 @@ public final class CounterChecker {
   /// @param nodes the nodes' client addresses by id
   public CounterChecker(SortedMap<String, String> nodes, Endpoints endpoints) {
     this.nodes = nodes;
-    this.client = new ClusterClient(endpoints, TIMEOUT, new ClientSession());
+    this.client = new ClusterClient(endpoints, TIMEOUT);
   }
 
   /// The outcomes of all counters' commands.
@@ -105,7 +104,7 @@ public final class CounterChecker {
   /// The value of a key on this node alone; null if the key is missing.
   private @Nullable String held(String node, String key) throws ClusterException {
     Endpoints alone = Endpoints.parse(String.valueOf(nodes.get(node)), "torture");
-    ClusterClient client = new ClusterClient(alone, TIMEOUT, new ClientSession());
+    ClusterClient client = new ClusterClient(alone, TIMEOUT);
     try {
       StaleReply reply = client.readStale("get " + key);
       return reply.ok() ? reply.reply() : null;

@@ -83,7 +83,11 @@ final class DiskNemesis {
     cluster.start(node);
     await(
         "node " + node.id() + " did not restore its damaged files",
-        () -> NodeProbe.FAR.damage(node.address()).map(String::isEmpty).orElse(false));
+        () ->
+            NodeProbe.FAR
+                .status(node.address())
+                .map(it -> it.details().damage().isEmpty())
+                .orElse(false));
     return new Injection("flipped bits of stopped " + node.id(), flipped);
   }
 

@@ -1,7 +1,6 @@
 package io.raftctl.torture.nemesis;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
@@ -50,7 +49,7 @@ final class MachineNemesis {
       Gate gate,
       Random random) {
     this.machines = machines;
-    this.client = new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
+    this.client = new ClusterClient(endpoints, Duration.ofSeconds(5));
     this.key = key;
     this.targets = targets;
     this.gate = gate;

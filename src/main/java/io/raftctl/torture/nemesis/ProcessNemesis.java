@@ -2,8 +2,7 @@ package io.raftctl.torture.nemesis;
 
 import io.raftctl.api.Members;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClientSession;
-import io.raftctl.client.ClusterClient;
+import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.LocalCluster;
@@ -19,7 +18,7 @@ public final class ProcessNemesis implements Nemesis {
   private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
 
   private final LocalCluster cluster;
-  private final ClusterClient client;
+  private final AdminClient client;
   private final Random random;
   private final TargetNodes targets;
   private final Gate gate;
@@ -44,7 +43,7 @@ public final class ProcessNemesis implements Nemesis {
       Duration recoveryMax) {
     this.cluster = cluster;
     this.recoveryMax = recoveryMax;
-    this.client = new ClusterClient(endpoints, recoveryMax, new ClientSession());
+    this.client = new AdminClient(endpoints, recoveryMax);
     this.gate = gate;
     this.random = random;
     this.targets = new TargetNodes(cluster::ids, cluster::observe, random);

@@ -1,12 +1,11 @@
 package io.raftctl.torture.watch;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WatchFeed;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import java.time.Duration;
@@ -51,7 +50,7 @@ final class Watcher implements AutoCloseable {
   private void run() {
     for (int turn = 0; !Thread.currentThread().isInterrupted() && end() == null; turn++) {
       Endpoints place = places.get(turn % places.size());
-      StoreClient store = new StoreClient(new ClusterClient(place, TIMEOUT, new ClientSession()));
+      StoreClient store = new StoreClient(new ClusterClient(place, TIMEOUT));
       try (WatchFeed feed = store.watch(keys, hasBegun() ? position() + 1 : 0, false)) {
         while (true) {
           add(feed.take());
@@ -64,7 +63,7 @@ final class Watcher implements AutoCloseable {
 
   private synchronized void add(WatchFeed.Changes changes) {
     begin = begin == 0 ? changes.revision() : begin;
-    changes.events().forEach(event -> events.add(StoreClient.changed(event)));
+    events.addAll(changes.events());
     position = Math.max(position, changes.revision());
   }
 

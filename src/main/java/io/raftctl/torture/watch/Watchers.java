@@ -1,13 +1,12 @@
 package io.raftctl.torture.watch;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.client.wire.Deadline;
+import io.raftctl.client.store.WatchFeed;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
@@ -63,7 +62,7 @@ public final class Watchers implements AutoCloseable {
   }
 
   private StoreClient store(Duration timeout) {
-    return new StoreClient(new ClusterClient(endpoints, timeout, new ClientSession()));
+    return new StoreClient(new ClusterClient(endpoints, timeout));
   }
 
   /// Begins the first watches. The keys may be written after this call.

@@ -1,6 +1,5 @@
 package io.raftctl.torture.workload;
 
-import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
@@ -96,7 +95,7 @@ final class RecordingClient implements AutoCloseable {
 
   /// A client of the store with revisions, whose requests are not recorded.
   StoreClient store() {
-    return new StoreClient(new ClusterClient(endpoints, STORE_TIMEOUT, new ClientSession()));
+    return new StoreClient(new ClusterClient(endpoints, STORE_TIMEOUT));
   }
 
   /// Submits a command without recording it.
@@ -116,7 +115,7 @@ final class RecordingClient implements AutoCloseable {
     Outcome outcome = ask(command, false);
     if (outcome instanceof Outcome.Indeterminate unknown) {
       try {
-        return switch (new ClusterClient(endpoints, OUTCOME_TIMEOUT, new ClientSession())
+        return switch (new ClusterClient(endpoints, OUTCOME_TIMEOUT)
             .outcome(unknown.requestId(), unknown.since(), true)) {
           case Outcome.RequestStatus.Applied(Outcome.Done first) -> Reply.of(first);
           case Outcome.RequestStatus.Cancelled _ -> new Reply(Result.FAILED, "");

@@ -5,12 +5,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.store.keyspace.Result;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
@@ -267,6 +269,42 @@ class KeyCommandsTest {
 
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(run.err()).startsWith("raftctl: " + message).hasLineCount(1);
+  }
+
+  @Test
+  void putWithATimeToLiveSearchesForTheLeaderOnce() throws IOException {
+    JsonObject done = JsonObject.builder().value("index", 7).value("ok", true).done();
+    done.put("reply", new Result.Put(6, null).reply().text());
+    try (ScriptedNode node =
+        ScriptedNode.leader(
+            request ->
+                new Reply.Json(
+                    200,
+                    request.target().startsWith("POST /v3/")
+                        ? "{\"header\":{\"revision\":\"5\"}}"
+                        : JsonWriter.string(done)))) {
+      Shell shell = new Shell(Map.of(Endpoints.VARIABLE, node.endpoint().toString()));
+
+      assertThat(shell.run("put", "k", "v", "--ttl", "30s")).isEqualTo(done("OK\n"));
+      assertThat(node.requests())
+          .extracting(ScriptedNode.Request::target)
+          .containsExactly(
+              "GET /v1/status",
+              "POST /v3/maintenance/status",
+              "POST /v1/submit",
+              "POST /v1/submit");
+    }
+  }
+
+  @Test
+  void fileMayBeAsLargeAsARequestOfEtcd() throws IOException {
+    String value = "x".repeat(1_570_000);
+    Files.writeString(folder.resolve("large"), value);
+    Files.writeString(folder.resolve("larger"), "x".repeat(1_572_865));
+
+    assertThat(run("put large --file large --timeout 60s")).isEqualTo(done("OK\n"));
+    assertThat(run("get large --timeout 60s").out().equals(value + "\n")).isTrue();
+    assertThat(run("put large --file larger").err()).contains("larger than 1572864 bytes");
   }
 
   /// The program would get bytes that it does not understand.

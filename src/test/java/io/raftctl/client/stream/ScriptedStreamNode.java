@@ -4,8 +4,8 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.Address;
 import io.raftctl.client.ScriptedNode;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.proto.v1.Cancelled;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
@@ -23,12 +23,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/// A leader with scripted answers to the requests of a stream, and a follower that names it.
+/// A leader with scripted answers to the requests of a stream.
 public final class ScriptedStreamNode implements AutoCloseable {
   /// The node's reaction to one request.
   public enum Answer {
     DONE,
     NOT_LEADER,
+    /// Names this node as the leader, by an address that is not one of loopback.
+    LEADER_AT_ANY_HOST,
     INDETERMINATE,
     CANCELLED,
     FORGOTTEN,
@@ -46,7 +48,7 @@ public final class ScriptedStreamNode implements AutoCloseable {
   private final AtomicInteger streams = new AtomicInteger();
   private final Function<Received, Answer> script;
   private final Server server;
-  private final ScriptedNode guide;
+  private final ScriptedNode port;
 
   public ScriptedStreamNode(Function<Received, Answer> script) throws IOException {
     this.script = script;
@@ -55,17 +57,18 @@ public final class ScriptedStreamNode implements AutoCloseable {
             .addService(new Service())
             .build()
             .start();
-    guide = ScriptedNode.start(_ -> follower(address()));
+    port = ScriptedNode.start(this::asLeader);
   }
 
-  /// A follower's answer about itself and its leader.
-  static ScriptedNode.Reply follower(String leader) {
-    return new ScriptedNode.Reply.Json(
-        200,
-        """
-        {"id":"2","role":"follower","term":1,"leader":"1","leaderAddress":"%s","commitIndex":5}\
-        """
-            .formatted(leader));
+  /// Answers a request for the status, and passes a stream to the script.
+  ScriptedNode.Reply asLeader(ScriptedNode.Request request) {
+    return request.target().equals(ScriptedNode.GRPC)
+        ? new ScriptedNode.Reply.Tunnel(server.getPort())
+        : new ScriptedNode.Reply.Json(
+            200,
+            """
+            {"id":"1","role":"leader","term":1,"leader":"1","commitIndex":5}\
+            """);
   }
 
   /// The leader's address.
@@ -73,8 +76,8 @@ public final class ScriptedStreamNode implements AutoCloseable {
     return "127.0.0.1:" + server.getPort();
   }
 
-  public Endpoint endpoint() {
-    return guide.endpoint();
+  public Address endpoint() {
+    return port.endpoint();
   }
 
   /// The received requests in their order.
@@ -90,7 +93,7 @@ public final class ScriptedStreamNode implements AutoCloseable {
   @Override
   public void close() throws IOException {
     server.shutdownNow();
-    guide.close();
+    port.close();
   }
 
   private final class Service extends ClientGrpc.ClientImplBase {
@@ -133,6 +136,10 @@ public final class ScriptedStreamNode implements AutoCloseable {
       }
       case NOT_LEADER -> {
         NotLeader hint = NotLeader.newBuilder().setAddress(address()).build();
+        send(outcome.setNotLeader(hint), outcomes);
+      }
+      case LEADER_AT_ANY_HOST -> {
+        NotLeader hint = NotLeader.newBuilder().setAddress("0.0.0.0:" + endpoint().port()).build();
         send(outcome.setNotLeader(hint), outcomes);
       }
       case INDETERMINATE ->

@@ -3,6 +3,7 @@ package io.raftctl.client.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.Endpoints;
@@ -10,13 +11,10 @@ import io.raftctl.client.Outcome;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.client.stream.ScriptedStreamNode.Received;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,16 +121,11 @@ class StreamClientTest {
     }
   }
 
-  /// The node at the endpoint, which is on this machine, follows a leader on another one.
+  /// The node at the endpoint, which is on loopback, names a leader that is not.
   @Test
   void tokenIsNotSentInPlainText() throws IOException {
-    String status =
-        """
-        {"cluster":"c","id":"1","role":"follower","term":1,"leader":"2","commitIndex":3,\
-        "leaderAddress":"192.0.2.1:80"}\
-        """;
     Tokens.useInProcess(Tokens.create());
-    try (ScriptedNode node = ScriptedNode.start(_ -> new ScriptedNode.Reply.Json(200, status));
+    try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.LEADER_AT_ANY_HOST);
         StreamClient client = client(node.endpoint(), TIMEOUT)) {
       Outcome outcome = outcomes(submit(client, 1)).getFirst();
       assertThat(outcome).isInstanceOf(Outcome.NotApplied.class);
@@ -140,8 +133,9 @@ class StreamClientTest {
           .isEqualTo(
               new Problem(
                   ErrorCode.DENIED,
-                  "192.0.2.1:80 would get the token in plain text",
+                  "0.0.0.0:" + node.endpoint().port() + " would get the token in plain text",
                   "use TLS, with --tls-ca"));
+      assertThat(node.received()).hasSize(1);
     } finally {
       Tokens.useInProcess(null);
     }
@@ -277,16 +271,14 @@ class StreamClientTest {
   @Test
   void nodeThatOnlyAcceptsConnectionsIsLeft() throws IOException {
     AtomicInteger asked = new AtomicInteger();
-    try (ServerSocket paused = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.DONE);
-        ScriptedNode guide =
+    try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.DONE);
+        ScriptedNode pausedOnce =
             ScriptedNode.start(
-                _ ->
-                    ScriptedStreamNode.follower(
-                        asked.getAndIncrement() == 0
-                            ? "127.0.0.1:" + paused.getLocalPort()
-                            : node.address()));
-        StreamClient client = client(guide.endpoint(), TIMEOUT)) {
+                request ->
+                    request.target().equals(ScriptedNode.GRPC) && asked.getAndIncrement() == 0
+                        ? new ScriptedNode.Reply.Silence()
+                        : node.asLeader(request));
+        StreamClient client = client(pausedOnce.endpoint(), TIMEOUT)) {
       assertThat(outcomes(submit(client, 1)).getFirst()).isInstanceOf(Outcome.Done.class);
       assertThat(asked).hasValueGreaterThan(1);
     }
@@ -294,7 +286,7 @@ class StreamClientTest {
 
   @Test
   void requestWithoutAConnectionIsNotApplied() throws IOException {
-    Endpoint closed = new Endpoint("127.0.0.1", FreePorts.choose());
+    Address closed = new Address("127.0.0.1", FreePorts.choose());
     try (StreamClient client = client(closed, Duration.ofMillis(300))) {
       assertThat(outcomes(submit(client, 3))).allMatch(Outcome.NotApplied.class::isInstance);
     }
@@ -344,11 +336,11 @@ class StreamClientTest {
     }
   }
 
-  private static StreamClient client(Endpoint endpoint, Duration timeout) {
+  private static StreamClient client(Address endpoint, Duration timeout) {
     return new StreamClient(endpoints(endpoint), timeout);
   }
 
-  private static Endpoints endpoints(Endpoint endpoint) {
+  private static Endpoints endpoints(Address endpoint) {
     return new Endpoints(List.of(endpoint), "the test");
   }
 

@@ -1,20 +1,20 @@
 package io.raftctl.server.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.WatchFeed;
 import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.store.WatchFeed;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,10 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Watches keys with raftctl's own client while nodes restart.
 class ResumedWatchTest {
   private static final int WRITES = 60;
-
-  private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
-  }
 
   private static void put(int number, ClusterClient client) {
     assertThat(client.submit("put w/" + number + " x")).isInstanceOf(Outcome.Done.class);
@@ -41,9 +37,9 @@ class ResumedWatchTest {
       ClusterClient client =
           new ClusterClient(endpoints, Duration.ofSeconds(20), new ClientSession());
       put(0, client);
-      JsonObject keys = new JsonObject(Map.of("key", base64("w/"), "range_end", base64("w0")));
+      KeyRange keys = KeyRange.prefix(Bytes.of("w/"));
       List<String> seen = new ArrayList<>();
-      try (WatchFeed feed = client.watch(keys, 1, true)) {
+      try (WatchFeed feed = new StoreClient(client).watch(keys, 1, true)) {
         readUntil(1, feed, seen);
         Thread writer =
             Thread.ofVirtual()
@@ -55,8 +51,7 @@ class ResumedWatchTest {
         readUntil(WRITES, feed, seen);
         writer.join();
       }
-      assertThat(seen)
-          .isEqualTo(IntStream.range(0, WRITES).mapToObj(it -> base64("w/" + it)).toList());
+      assertThat(seen).isEqualTo(IntStream.range(0, WRITES).mapToObj(it -> "w/" + it).toList());
     }
   }
 
@@ -69,7 +64,8 @@ class ResumedWatchTest {
           new ClusterClient(endpoints, Duration.ofSeconds(20), new ClientSession());
       put(0, client);
       List<String> seen = new ArrayList<>();
-      try (WatchFeed feed = client.watch(new JsonObject(Map.of("key", base64("w/0"))), 2, false)) {
+      try (WatchFeed feed =
+          new StoreClient(client).watch(KeyRange.key(Bytes.of("w/0")), 2, false)) {
         readUntil(1, feed, seen);
         put(1, client);
         put(2, client);
@@ -83,14 +79,14 @@ class ResumedWatchTest {
         put(0, client);
         readUntil(2, feed, seen);
       }
-      assertThat(seen).containsExactly(base64("w/0"), base64("w/0"));
+      assertThat(seen).containsExactly("w/0", "w/0");
     }
   }
 
   private static void readUntil(int count, WatchFeed feed, List<String> seen) throws Exception {
     while (seen.size() < count) {
-      for (JsonObject event : feed.take().events()) {
-        seen.add(event.getObject("kv").getString("key"));
+      for (KeyValue event : feed.take().events()) {
+        seen.add(event.key().text());
       }
     }
   }

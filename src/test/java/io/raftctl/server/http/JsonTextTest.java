@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
-import io.raftctl.client.NodeView;
+import io.raftctl.api.NodeReport;
 import io.raftctl.proto.v1.StatusReply;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ class JsonTextTest {
     StatusReply status = StatusReply.newBuilder().setId("1").setRejoining(true).build();
     JsonObject json = JsonParser.object().from(JsonText.status(status));
     assertThat(json).containsEntry("awaitedTerms", new JsonArray());
-    assertThat(new NodeView(json).conditions())
+    assertThat(NodeReport.of(json).conditions())
         .containsExactly(
             "node 1 has lost its term and vote; it does not vote or commit until it gets a snapshot"
                 + " in place of its lost one");

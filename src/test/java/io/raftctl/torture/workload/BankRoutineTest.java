@@ -2,8 +2,8 @@ package io.raftctl.torture.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.linearizability.Operation;
 import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.node.Answer;
@@ -33,7 +33,7 @@ class BankRoutineTest {
   @BeforeEach
   void start() throws Exception {
     server = TestServer.single();
-    Endpoint node = new Endpoint("127.0.0.1", server.address().port());
+    Address node = new Address("127.0.0.1", server.address().port());
     Endpoints endpoints = new Endpoints(List.of(node), "-e");
     client =
         new RecordingClient(endpoints, recorder, new ResponseTimeline(), Duration.ofSeconds(30));

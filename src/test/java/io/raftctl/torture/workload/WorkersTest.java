@@ -2,12 +2,12 @@ package io.raftctl.torture.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
-import io.raftctl.client.wire.Endpoint;
 import io.raftctl.linearizability.Checker;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.Operation;
@@ -47,7 +47,7 @@ class WorkersTest {
   @BeforeEach
   void start() throws Exception {
     server = NodeServer.start(TestServer.alone(folder.resolve("data")), _ -> {});
-    endpoints = new Endpoints(List.of(new Endpoint("127.0.0.1", server.address().port())), "-e");
+    endpoints = new Endpoints(List.of(new Address("127.0.0.1", server.address().port())), "-e");
     others = new ClusterClient(endpoints, TIMEOUT, new ClientSession());
   }
 

@@ -1,4 +1,4 @@
-package io.raftctl.client.store;
+package io.raftctl.client.store.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CandidateTest {
+class LockClaimTest {
   private static KeyValue pair(String key, long created, long lease) {
     return KeyValue.of(Bytes.of(key), Bytes.EMPTY, created, created, 1, lease);
   }
@@ -25,8 +25,8 @@ class CandidateTest {
             pair("a/last", 4, 0x4f),
             pair("a/5f", 6, 0x5f),
             winner);
-    assertThat(Candidate.winner("a", keys)).isEqualTo(winner);
-    assertThat(Candidate.winner("a", keys.subList(0, 4))).isNull();
+    assertThat(LockClaim.winner("a", keys)).isEqualTo(winner);
+    assertThat(LockClaim.winner("a", keys.subList(0, 4))).isNull();
   }
 
   /// Clients of etcd write the first form.
@@ -34,6 +34,6 @@ class CandidateTest {
   @ValueSource(strings = {"a/-2", "a/fffffffffffffffe"})
   void negativeLeaseIsKnownInBothForms(String key) {
     KeyValue winner = pair(key, 1, -2);
-    assertThat(Candidate.winner("a", List.of(winner))).isEqualTo(winner);
+    assertThat(LockClaim.winner("a", List.of(winner))).isEqualTo(winner);
   }
 }

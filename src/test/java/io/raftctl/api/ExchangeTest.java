@@ -1,11 +1,11 @@
-package io.raftctl.client.wire;
+package io.raftctl.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Exchange.Result;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.client.wire.Exchange.Result;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
@@ -28,9 +28,9 @@ class ExchangeTest {
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Json(503, "{}"))) {
       Result result = post(node.endpoint(), BODY, Duration.ofSeconds(5));
 
-      assertThat(result).isInstanceOf(Result.Answered.class);
-      assertThat(((Result.Answered) result).status()).isEqualTo(503);
-      assertThat(((Result.Answered) result).body()).asString(UTF_8).isEqualTo("{}");
+      assertThat(result).isInstanceOf(Exchange.Answered.class);
+      assertThat(((Exchange.Answered) result).status()).isEqualTo(503);
+      assertThat(((Exchange.Answered) result).body()).asString(UTF_8).isEqualTo("{}");
     }
   }
 
@@ -40,10 +40,12 @@ class ExchangeTest {
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
       // Twice, since the JDK's client behaves differently on connections that it has used before.
       assertThat(post(node.endpoint(), BODY, Duration.ofSeconds(5)))
-          .isInstanceOf(Result.Lost.class);
+          .extracting(ExchangeTest::code)
+          .isEqualTo(ErrorCode.INDETERMINATE);
       assertThat(node.count(TARGET)).isOne();
       assertThat(post(node.endpoint(), BODY, Duration.ofSeconds(5)))
-          .isInstanceOf(Result.Lost.class);
+          .extracting(ExchangeTest::code)
+          .isEqualTo(ErrorCode.INDETERMINATE);
       assertThat(node.count(TARGET)).isEqualTo(2);
     }
   }
@@ -54,7 +56,7 @@ class ExchangeTest {
       Deadline deadline = Deadline.after(Duration.ofSeconds(5));
       for (byte[] body : new byte[][] {null, BODY, null, BODY}) {
         assertThat(Exchange.start(node.endpoint(), "/v1/x", body, deadline).await())
-            .isInstanceOf(Result.Answered.class);
+            .isInstanceOf(Exchange.Answered.class);
       }
       assertThat(node.connections).isEqualTo(4);
     }
@@ -62,22 +64,27 @@ class ExchangeTest {
 
   @Test
   void requestIsUnsentIfTheConnectionIsRefused() throws IOException {
-    Endpoint closed = new Endpoint("127.0.0.1", FreePorts.choose());
+    Address closed = new Address("127.0.0.1", FreePorts.choose());
 
     Result result = post(closed, BODY, Duration.ofSeconds(5));
 
-    assertThat(result).isEqualTo(new Result.Unsent(closed + " refuses connections"));
+    assertThat(result)
+        .isEqualTo(failed(ErrorCode.UNAVAILABLE, closed + " refuses connections", ""));
   }
 
   /// A node may name a leader on another host.
   @Test
-  void tokenIsNotSentInPlainText() {
+  void tokenIsNotSentInPlainText() throws Exception {
     Tokens.useInProcess(Tokens.create());
-    try {
-      assertThat(post(new Endpoint("leader.invalid", 80), BODY, Duration.ofSeconds(5)))
+    try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
+      Address exposed = new Address("0.0.0.0", node.endpoint().port());
+      assertThat(post(exposed, BODY, Duration.ofSeconds(5)))
           .isEqualTo(
-              new Result.Distrusted(
-                  "leader.invalid:80 would get the token in plain text", "use TLS, with --tls-ca"));
+              failed(
+                  ErrorCode.DENIED,
+                  exposed + " would get the token in plain text",
+                  "use TLS, with --tls-ca"));
+      assertThat(node.requests()).isEmpty();
     } finally {
       Tokens.useInProcess(null);
     }
@@ -85,8 +92,9 @@ class ExchangeTest {
 
   @Test
   void requestToAnUnknownHostIsUnsent() {
-    assertThat(post(new Endpoint("no-such-host.invalid", 80), BODY, Duration.ofSeconds(5)))
-        .isInstanceOf(Result.Unsent.class);
+    assertThat(post(new Address("no-such-host.invalid", 80), BODY, Duration.ofSeconds(5)))
+        .extracting(ExchangeTest::code)
+        .isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test
@@ -95,7 +103,8 @@ class ExchangeTest {
       long start = System.nanoTime();
 
       assertThat(post(node.endpoint(), BODY, Duration.ofSeconds(1)))
-          .isInstanceOf(Result.Lost.class);
+          .extracting(ExchangeTest::code)
+          .isEqualTo(ErrorCode.INDETERMINATE);
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
     }
   }
@@ -104,7 +113,7 @@ class ExchangeTest {
   @Test
   void nodeThatFreezesBetweenTwoChunksIsGivenUp() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
+      Address endpoint = new Address("127.0.0.1", server.getLocalPort());
       Deadline deadline = Deadline.after(Duration.ofMinutes(10));
       Exchange exchange = Exchange.start(endpoint, "/v1/x", null, deadline);
       try (Socket socket = server.accept()) {
@@ -113,7 +122,9 @@ class ExchangeTest {
         FutureTask<Result> result = new FutureTask<>(() -> exchange.await(Duration.ofSeconds(1)));
         Thread.ofPlatform().daemon().start(result);
 
-        assertThat(result.get(20, TimeUnit.SECONDS)).isInstanceOf(Result.Lost.class);
+        assertThat(result.get(20, TimeUnit.SECONDS))
+            .extracting(ExchangeTest::code)
+            .isEqualTo(ErrorCode.INDETERMINATE);
       }
     }
   }
@@ -122,11 +133,12 @@ class ExchangeTest {
   @Test
   void incompletelyWrittenBodyIsUnsent() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
+      Address endpoint = new Address("127.0.0.1", server.getLocalPort());
 
       // No process accepts the connection, so the operating system buffers only a part of the body.
       assertThat(post(endpoint, new byte[32 << 20], Duration.ofMillis(500)))
-          .isInstanceOf(Result.Unsent.class);
+          .extracting(ExchangeTest::code)
+          .isEqualTo(ErrorCode.UNAVAILABLE);
     }
   }
 
@@ -134,10 +146,11 @@ class ExchangeTest {
   void bodyThatIsNotReadToItsEndIsUnsent() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual().start(() -> closeAfterSomeBytes(server));
-      Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
+      Address endpoint = new Address("127.0.0.1", server.getLocalPort());
 
       assertThat(post(endpoint, new byte[32 << 20], Duration.ofSeconds(5)))
-          .isInstanceOf(Result.Unsent.class);
+          .extracting(ExchangeTest::code)
+          .isEqualTo(ErrorCode.UNAVAILABLE);
     }
   }
 
@@ -145,7 +158,7 @@ class ExchangeTest {
   void answerMustBeHttp() throws IOException {
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Bytes("220 mail here\r\n"))) {
       assertThat(post(node.endpoint(), BODY, Duration.ofSeconds(5)))
-          .isEqualTo(new Result.Lost(node.endpoint() + " does not speak HTTP"));
+          .isEqualTo(failed(ErrorCode.INDETERMINATE, node.endpoint() + " does not speak HTTP", ""));
       assertThat(node.count(TARGET)).isOne();
     }
   }
@@ -158,7 +171,15 @@ class ExchangeTest {
     }
   }
 
-  private static Result post(Endpoint endpoint, byte[] body, Duration timeout) {
+  private static Result failed(ErrorCode code, String message, String hint) {
+    return new Exchange.Failed(new Problem(code, message, hint));
+  }
+
+  private static ErrorCode code(Result result) {
+    return ((Exchange.Failed) result).problem().code();
+  }
+
+  private static Result post(Address endpoint, byte[] body, Duration timeout) {
     return Exchange.start(endpoint, "/v1/submit", body, Deadline.after(timeout)).await();
   }
 
@@ -174,8 +195,8 @@ class ExchangeTest {
       Thread.ofVirtual().start(this::serve);
     }
 
-    Endpoint endpoint() {
-      return new Endpoint("127.0.0.1", server.getLocalPort());
+    Address endpoint() {
+      return new Address("127.0.0.1", server.getLocalPort());
     }
 
     private void serve() {

@@ -1,4 +1,4 @@
-package io.raftctl.client.wire;
+package io.raftctl.api;
 
 import java.time.Duration;
 

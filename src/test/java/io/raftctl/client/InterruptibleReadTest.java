@@ -1,4 +1,4 @@
-package io.raftctl.client.wire;
+package io.raftctl.client;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 

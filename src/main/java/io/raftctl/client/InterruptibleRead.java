@@ -1,4 +1,4 @@
-package io.raftctl.client.wire;
+package io.raftctl.client;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;

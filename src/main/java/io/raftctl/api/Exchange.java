@@ -1,6 +1,5 @@
-package io.raftctl.client.wire;
+package io.raftctl.api;
 
-import io.raftctl.api.SingleRequest;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
@@ -17,27 +16,29 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// One HTTP request and its result, which tells whether the other side can have read the request.
+/// One HTTP request to a node, on a connection of its own. Its result tells whether the node can
+/// have read the request.
 ///
 /// It runs on a thread of its own, so that its caller can leave at the deadline, whatever blocks: a
 /// name that is not resolved, a host that drops packets, or a node that accepts the connection and
 /// then answers slowly or not at all.
 public final class Exchange {
   /// The end of an exchange.
-  public sealed interface Result {
-    /// The other side answered.
-    record Answered(int status, byte[] body) implements Result {}
+  public sealed interface Result {}
 
-    /// The other side cannot have read the whole request.
-    record Unsent(String reason) implements Result {}
-
-    /// The other side may have read the request, but no complete answer arrived.
-    record Lost(String reason) implements Result {}
-
-    /// One side does not trust the certificate of the other one, or the connection, so no request
-    /// was read.
-    record Distrusted(String reason, String hint) implements Result {}
+  /// @param body the whole answer, unless there is a stream
+  /// @param stream the answer to [#stream] if its status is 200. The caller reads and closes it
+  public record Answered(int status, byte[] body, @Nullable InputStream stream) implements Result {
+    public Answered(int status, byte[] body) {
+      this(status, body, null);
+    }
   }
+
+  /// No complete answer has arrived.
+  ///
+  /// @param problem UNAVAILABLE if the node cannot have read the whole request, INDETERMINATE if it
+  ///   may have, and DENIED if one side does not trust the other one or the connection
+  public record Failed(Problem problem) implements Result {}
 
   private enum Stage {
     UNSENT,
@@ -55,10 +56,11 @@ public final class Exchange {
   private static final int ANSWER_BYTES_MAX =
       Math.clamp(Runtime.getRuntime().maxMemory() / 8, 16 << 20, 1 << 30);
 
-  private final Endpoint endpoint;
+  private final Address node;
   private final String path;
   private final byte @Nullable [] body;
   private final Deadline deadline;
+  private final boolean streams;
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
   /// Leaves UNSENT once: to SENT before the byte that completes the request is written, or to
@@ -73,20 +75,33 @@ public final class Exchange {
 
   private volatile boolean answering;
   private volatile boolean cutShort;
+  private volatile boolean tooLarge;
 
-  private Exchange(Endpoint endpoint, String path, byte @Nullable [] body, Deadline deadline) {
-    this.endpoint = endpoint;
+  private Exchange(
+      Address node, String path, byte @Nullable [] body, Deadline deadline, boolean streams) {
+    this.node = node;
     this.path = path;
     this.body = body;
     this.deadline = deadline;
+    this.streams = streams;
   }
 
   /// Starts a POST of JSON, or a GET if there is no body.
   public static Exchange start(
-      Endpoint endpoint, String path, byte @Nullable [] body, Deadline deadline) {
-    Exchange exchange = new Exchange(endpoint, path, body, deadline);
-    Thread.ofPlatform().daemon().name("exchange with " + endpoint).start(exchange::run);
-    return exchange;
+      Address node, String path, byte @Nullable [] body, Deadline deadline) {
+    return new Exchange(node, path, body, deadline, false).started();
+  }
+
+  /// The same, for an answer that is read while it arrives. The time until the deadline applies
+  /// again to each read.
+  public static Exchange stream(
+      Address node, String path, byte @Nullable [] body, Deadline deadline) {
+    return new Exchange(node, path, body, deadline, true).started();
+  }
+
+  private Exchange started() {
+    Thread.ofPlatform().daemon().name("exchange with " + node).start(this::run);
+    return this;
   }
 
   public CompletableFuture<Result> result() {
@@ -103,31 +118,41 @@ public final class Exchange {
   /// a node that keeps sending a long answer has until the deadline, and a frozen node has only
   /// `silence`.
   public Result await(Duration silence) {
-    try {
-      while (!deadline.isOver()) {
-        long left = lastReceivedNanos + silence.toNanos() - System.nanoTime();
-        if (left <= 0) {
-          break;
-        }
-        try {
-          return result.get(Math.min(left, deadline.remaining().toNanos()), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-          // Some of the answer may have come meanwhile.
-        }
+    while (!result.isDone()) {
+      if (Thread.currentThread().isInterrupted()) {
+        return giveUp("interrupted");
       }
-      cutShort = answering && deadline.isOver();
-      return giveUp("no answer from " + endpoint + " in time");
+      long quietNanos = lastReceivedNanos + silence.toNanos() - System.nanoTime();
+      if (deadline.isOver() || quietNanos <= 0) {
+        cutShort = answering && deadline.isOver();
+        return giveUp("no answer from " + node + " in time");
+      }
+      var _ = endsWithin(Duration.ofNanos(quietNanos));
+    }
+    return result.join();
+  }
+
+  /// Waits for the end, at most for `time` and until the deadline or an interrupt. The exchange
+  /// goes on.
+  public boolean endsWithin(Duration time) {
+    try {
+      var _ = result.get(deadline.atMost(time).remaining().toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return giveUp("interrupted");
-    } catch (ExecutionException e) {
-      return giveUp(String.valueOf(e.getMessage()));
+    } catch (ExecutionException | TimeoutException e) {
+      // The result is still missing.
     }
+    return result.isDone();
   }
 
   /// Whether [#await] ended at the deadline while the other side was still sending its answer.
   public boolean isCutShort() {
     return cutShort;
+  }
+
+  /// Whether the exchange has failed because the answer does not fit into this process.
+  public boolean isTooLarge() {
+    return tooLarge;
   }
 
   /// Ends the exchange now. The result shows whether the request can have been read.
@@ -140,12 +165,17 @@ public final class Exchange {
     } else if (open != null) {
       disconnect(open);
     }
-    return unsent ? new Result.Unsent(reason) : new Result.Lost(reason);
+    return failed(reason, !unsent);
+  }
+
+  private static Failed failed(String reason, boolean sent) {
+    return new Failed(
+        new Problem(sent ? ErrorCode.INDETERMINATE : ErrorCode.UNAVAILABLE, reason, ""));
   }
 
   /// Closes the connection of another thread. If that thread closes it at the same moment, the JDK
   /// throws a NullPointerException.
-  public static void disconnect(HttpURLConnection open) {
+  private static void disconnect(HttpURLConnection open) {
     try {
       open.disconnect();
     } catch (NullPointerException e) {
@@ -155,51 +185,54 @@ public final class Exchange {
 
   private void run() {
     try {
-      result.complete(exchange());
+      Problem exposure = exposure(node.host(), node);
+      result.complete(exposure == null ? exchange() : new Failed(exposure));
     } catch (IOException | RuntimeException e) {
       boolean sent = stage.get() == Stage.SENT;
-      String reason = endpoint + " " + SingleRequest.describe(e, sent);
+      String reason = node + " " + SingleRequest.describe(e, sent);
       SSLException failure = TlsFailure.in(e);
-      if (failure != null && TlsFailure.isPlainText(failure)) {
-        result.complete(
-            new Result.Distrusted(
-                reason, "connect without TLS: leave out --tls-ca and RAFTCTL_TLS_CA"));
-      } else if (TlsFailure.isDistrust(e)) {
-        result.complete(new Result.Distrusted(reason, "'raftctl cert ls' lists certificates"));
-      } else {
-        result.complete(sent ? new Result.Lost(reason) : new Result.Unsent(reason));
-      }
+      String distrust =
+          failure != null && TlsFailure.isPlainText(failure)
+              ? "connect without TLS: leave out --tls-ca and RAFTCTL_TLS_CA"
+              : TlsFailure.isDistrust(e) ? "'raftctl cert ls' lists certificates" : null;
+      result.complete(
+          distrust == null
+              ? failed(reason, sent)
+              : new Failed(new Problem(ErrorCode.DENIED, reason, distrust)));
     }
   }
 
   private Result exchange() throws IOException {
-    Result.Distrusted exposure = exposure(endpoint);
-    if (exposure != null) {
-      return exposure;
-    }
     HttpURLConnection open =
         body == null
-            ? SingleRequest.open(endpoint.toString(), path)
-            : SingleRequest.openPost(endpoint.toString(), path, body.length);
+            ? SingleRequest.open(node.toString(), path)
+            : SingleRequest.openPost(node.toString(), path, body.length);
     connection = open;
     open.setConnectTimeout(millis(deadline.atMost(CONNECT_MAX)));
     open.setReadTimeout(millis(deadline));
-    open.setRequestProperty("Accept", "application/json");
-    open.setRequestProperty("Prefer", SingleRequest.PREFER_BLANKS); // Shows that the node works.
+    if (!streams) {
+      open.setRequestProperty("Accept", "application/json");
+      open.setRequestProperty("Prefer", SingleRequest.PREFER_BLANKS); // Shows that the node works.
+    }
     open.connect();
     if (!(body == null ? mayComplete() : send(open, body))) {
-      return new Result.Unsent("given up");
+      return failed("given up", false);
     }
     int status = open.getResponseCode();
     received();
-    return new Result.Answered(status, read(SingleRequest.answer(open)));
+    InputStream answer = SingleRequest.answer(open);
+    return streams && status == 200
+        ? new Answered(status, new byte[0], answer)
+        : new Answered(status, read(answer));
   }
 
-  /// The refusal to send the access token in plain text; null if nobody else can read it.
-  public static Result.@Nullable Distrusted exposure(Endpoint endpoint) {
-    return Tokens.isExposedTo(endpoint.host())
-        ? new Result.Distrusted(
-            endpoint + " would get the token in plain text", "use TLS, with --tls-ca")
+  /// The refusal to send the access token to a host in plain text; null if nobody else can read it.
+  ///
+  /// @param host the host of `node`, or the IP address that it stands for
+  public static @Nullable Problem exposure(String host, Address node) {
+    return Tokens.isExposedTo(host)
+        ? new Problem(
+            ErrorCode.DENIED, node + " would get the token in plain text", "use TLS, with --tls-ca")
         : null;
   }
 
@@ -236,6 +269,7 @@ public final class Exchange {
         received();
         bytes.write(part, 0, count);
         if (bytes.size() > ANSWER_BYTES_MAX) {
+          tooLarge = true;
           throw new IOException(
               "its answer has more than %d bytes; RAFTCTL_JAVA_OPTS=-Xmx4g gives more room"
                   .formatted(ANSWER_BYTES_MAX));

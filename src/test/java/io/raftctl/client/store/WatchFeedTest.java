@@ -1,12 +1,18 @@
-package io.raftctl.client;
+package io.raftctl.client.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.client.ClientSession;
+import io.raftctl.client.ClusterClient;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +36,7 @@ class WatchFeedTest {
   @Test
   void nodeThatNeverAnswersTheWatchEndsTheFeed() throws Exception {
     try (ScriptedNode node = ScriptedNode.leader(_ -> new Reply.Silence())) {
-      try (WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+      try (WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
         Problem problem = catchThrowableOfType(ClusterException.class, feed::take).problem();
 
         assertThat(problem.code()).isEqualTo(ErrorCode.UNAVAILABLE);
@@ -52,7 +58,7 @@ class WatchFeedTest {
     AtomicInteger watches = new AtomicInteger();
     try (ScriptedNode node =
             ScriptedNode.leader(_ -> watches.incrementAndGet() < 3 ? confirmed : changed);
-        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(7);
     }
   }
@@ -71,7 +77,7 @@ class WatchFeedTest {
                   refused.countDown();
                   return new Reply.Unfinished(created(9) + COMPACTED);
                 });
-        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(6);
       assertThat(feed.take().revision()).isEqualTo(9);
     }
@@ -86,7 +92,7 @@ class WatchFeedTest {
                 _ ->
                     new Reply.Unfinished(
                         watches.incrementAndGet() == 1 ? progress(6) : created(9) + COMPACTED));
-        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(6);
       assertThat(catchThrowableOfType(ClusterException.class, feed::take).problem().message())
           .isEqualTo("revision 7 was compacted, so changes are missing");
@@ -105,7 +111,7 @@ class WatchFeedTest {
   @Test
   void nodeThatOnlyConfirmsTheWatchEndsTheFeed() throws Exception {
     try (ScriptedNode node = ScriptedNode.leader(_ -> new Reply.Unfinished(created(6)));
-        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       Problem problem = catchThrowableOfType(ClusterException.class, feed::take).problem();
 
       assertThat(problem.message()).isEqualTo("the watch has ended: the nodes do not answer it");
@@ -121,7 +127,7 @@ class WatchFeedTest {
         """;
     try (ScriptedNode node =
             ScriptedNode.leader(_ -> new Reply.Bytes("HTTP/1.1 200 OK\r\n\r\n" + changes));
-        WatchFeed feed = client(node).watch(new JsonObject(Map.of("key", "aw==")), 7, false)) {
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
       assertThat(feed.take().revision()).isEqualTo(7);
 
       Thread.currentThread().interrupt();

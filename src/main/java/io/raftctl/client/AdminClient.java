@@ -1,0 +1,359 @@
+package io.raftctl.client;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
+import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Members;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Problem;
+import io.raftctl.api.TokenList;
+import io.raftctl.client.logic.Retries;
+import io.raftctl.client.logic.Retries.Kind;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The requests of operators: status, members, leadership, tokens, links, snapshots and logs. A
+/// call that fails may send another request, to find the reason. Any thread may call.
+public final class AdminClient {
+  /// The time limit of the endpoints' answers in a search for one node. A new connection and an
+  /// answer take two round trips, of up to 400 ms each. A search usually reaches this limit only if
+  /// a host is down.
+  private static final Duration LOCATE_MAX = Duration.ofMillis(1500);
+
+  private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
+  private static final String NO_TOKENS = "does not know tokens";
+
+  private final ClusterClient cluster;
+  private final Endpoints endpoints;
+
+  public AdminClient(ClusterClient cluster) {
+    this.cluster = cluster;
+    this.endpoints = cluster.endpoints();
+  }
+
+  public AdminClient(Endpoints endpoints, Duration timeout) {
+    this(new ClusterClient(endpoints, timeout));
+  }
+
+  /// The first conclusive status of the cluster, or else the best one.
+  public ClusterStatus status() throws ClusterException {
+    return Survey.status(endpoints, cluster.deadline());
+  }
+
+  /// Requests a transfer of the leadership, and waits until a node leads a later term, or until the
+  /// target leads.
+  ///
+  /// @param target the id of the node that is to lead, or null for any node
+  /// @return the cluster with its new leader, which may be another node than the target
+  /// @throws ClusterException with [ErrorCode#INDETERMINATE] if the leader may have got the
+  ///   request, and no new leader is known in time
+  public ClusterStatus transfer(@Nullable String target) throws ClusterException {
+    Deadline deadline = cluster.deadline();
+    long before = Survey.status(endpoints, deadline).term();
+    var _ = cluster.callLeader(Kind.READ, deadline, node -> requestTransfer(node, target));
+    String still = null;
+    do {
+      try {
+        ClusterStatus now = Survey.status(endpoints, deadline);
+        still = now.leader();
+        if (still != null && (now.term() > before || still.equals(target))) {
+          return now;
+        }
+      } catch (ClusterException e) {
+        // The nodes may answer again before the time is over.
+      }
+    } while (ClusterClient.pause(TRANSFER_POLL) && !deadline.isOver());
+    throw ClusterException.indeterminate(
+        still == null
+            ? "the leader was asked to hand over, and no new leader is known"
+            : "the leader was asked to hand over, and node %s still leads after %s"
+                .formatted(still, Retries.text(cluster.timeout())),
+        "'raftctl status' shows the leader");
+  }
+
+  /// A missing or unexpected answer counts as an acceptance, because the status of the cluster
+  /// shows whether another node leads.
+  private static String requestTransfer(NodeClient node, @Nullable String target)
+      throws ClusterException {
+    JsonObject request = new JsonObject(target == null ? Map.of() : Map.of("target", target));
+    request.put("timeoutMillis", Math.max(1, node.deadline().remaining().toMillis()));
+    try {
+      return node.change("/v1/leader/transfer", request, json -> json.getString("target"));
+    } catch (AttemptException e) {
+      if (e.failure().isInDoubt()) {
+        return "";
+      }
+      throw e;
+    }
+  }
+
+  /// The members of the cluster, according to its leader's log.
+  public Members members() throws ClusterException {
+    return cluster.callLeader(Kind.READ, cluster.deadline(), NodeClient::members);
+  }
+
+  /// Changes the members, and waits until that is committed. A change that has to wait, for another
+  /// one or for a learner to catch up, is repeated until the time is over. A change that is already
+  /// done is no error.
+  ///
+  /// @throws ClusterException with [ErrorCode#INDETERMINATE] if an attempt may have been accepted,
+  ///   and none was done
+  public Members changeMembers(Members.Change change) throws ClusterException {
+    Map<String, String> fields =
+        Map.of(
+            "add", String.join(",", change.add()),
+            "promote", String.join(",", change.promote()),
+            "remove", String.join(",", change.remove()));
+    try {
+      return change(Kind.CHANGE, "/v1/members", fields, Members::of);
+    } catch (ClusterException e) {
+      throw e.ifUnknown(
+          "whether the members change",
+          "check with 'raftctl member ls', or run it again, which is safe");
+    }
+  }
+
+  private <T> T change(
+      Kind kind, String path, Map<String, String> fields, NodeClient.Parser<T> parser)
+      throws ClusterException {
+    return cluster.callLeader(
+        kind,
+        cluster.deadline(),
+        node -> node.change(path, NodeClient.timed(node.deadline(), fields), parser));
+  }
+
+  public TokenList tokens() throws ClusterException {
+    try {
+      return cluster.callLeader(
+          Kind.READ, cluster.deadline(), node -> node.get("/v1/tokens", TokenList::of));
+    } catch (ClusterException e) {
+      throw lacking(NO_TOKENS, e);
+    }
+  }
+
+  /// Adds an access token. The cluster gets its hash instead of its text.
+  ///
+  /// @param token its name, roles and prefix
+  public TokenList createToken(String hash, TokenList.Token token) throws ClusterException {
+    String roles = String.join(",", token.roles());
+    return changeTokens(
+        "/v1/tokens",
+        Map.of("hash", hash, "name", token.name(), "roles", roles, "prefix", token.prefix()));
+  }
+
+  public TokenList revokeToken(String id) throws ClusterException {
+    return changeTokens("/v1/tokens/revoke", Map.of("id", id));
+  }
+
+  private TokenList changeTokens(String path, Map<String, String> fields) throws ClusterException {
+    Map<String, String> request = new TreeMap<>(fields);
+    request.put("requestId", new ClientSession().next().toString());
+    try {
+      return change(Kind.TOKEN_CHANGE, path, request, TokenList::of);
+    } catch (ClusterException e) {
+      throw lacking(NO_TOKENS, e)
+          .ifUnknown("whether the tokens have changed", "check with 'raftctl token ls'");
+    }
+  }
+
+  private ClusterException lacking(String lacks, ClusterException e) {
+    return e.problem().code() == ErrorCode.NOT_FOUND
+        ? upgradeNeeded(lacks, tooOld("a node runs an earlier release", lacks))
+        : e;
+  }
+
+  /// The error if a node does not know a route. It names all nodes of an earlier release, because
+  /// each of them needs the upgrade.
+  ///
+  /// @param lacks what that release does not do, such as "does not know tokens"
+  /// @param unnamed the error if no such node is known
+  public ClusterException upgradeNeeded(String lacks, ClusterException unnamed) {
+    try {
+      String nodes = status().earlierReleases();
+      return nodes.isEmpty() ? unnamed : tooOld(nodes, lacks);
+    } catch (ClusterException e) {
+      return unnamed;
+    }
+  }
+
+  private static ClusterException tooOld(String nodes, String lacks) {
+    return ClusterException.unavailable(nodes + ", which " + lacks, "upgrade the nodes");
+  }
+
+  /// A snapshot that a node is sending. It contains its own checksums and its own end mark.
+  public record SnapshotStream(Address endpoint, InputStream bytes) implements AutoCloseable {
+    @Override
+    public void close() throws IOException {
+      bytes.close();
+    }
+  }
+
+  /// Requests from the leader a snapshot of everything that is committed now.
+  public SnapshotStream snapshot() throws ClusterException {
+    return cluster.callLeader(
+        Kind.SNAPSHOT,
+        cluster.deadline(),
+        node -> new SnapshotStream(node.address(), node.snapshot()));
+  }
+
+  /// A node that has answered.
+  ///
+  /// @param endpoint the address that reaches it from here
+  public record Reached(Address endpoint, NodeReport report) {}
+
+  /// @param selector an id, `leader` or `follower`; null for the most up-to-date node
+  public Reached reach(@Nullable String selector) throws ClusterException {
+    return reachAt(selector == null ? furthest(List.of()) : locate(selector, cluster.deadline()));
+  }
+
+  public Reached reachAt(Address endpoint) throws ClusterException {
+    try {
+      return new Reached(endpoint, new NodeClient(endpoint, cluster.deadline()).status());
+    } catch (ClusterException e) {
+      throw new ClusterException(
+          endpoints.all().contains(endpoint)
+              ? endpoints.helped(e.problem())
+              : e.problem().orHint("check the address, and that the node runs there"));
+    }
+  }
+
+  /// The node with the highest commit index among those that answer soon; otherwise any that
+  /// answers. If the leader is among them, the log that is read next contains all acknowledged
+  /// commands. A follower alone may not have the newest commit index yet.
+  ///
+  /// @param avoided nodes to choose only if no other one answers
+  public Address furthest(List<Address> avoided) throws ClusterException {
+    Deadline deadline = cluster.deadline();
+    List<Address> others = endpoints.all().stream().filter(it -> !avoided.contains(it)).toList();
+    Address furthest = Survey.furthest(others, deadline.atMost(LOCATE_MAX));
+    return furthest == null ? cluster.anyNode(deadline) : furthest;
+  }
+
+  /// The address of a node from here: the endpoint that answers as this node, or else the address
+  /// that the cluster knows.
+  private Address locate(String selector, Deadline deadline) throws ClusterException {
+    String id = NodeSelector.WORDS.contains(selector) ? select(selector, deadline).id() : selector;
+    try {
+      return Survey.first(endpoints, it -> it.id().equals(id), deadline.atMost(LOCATE_MAX));
+    } catch (ClusterException e) {
+      String address = select(id, deadline).address();
+      Address usable = Address.endpointOrNull(address);
+      if (usable == null) {
+        throw ClusterException.unavailable(
+            address == null
+                ? "the address of node " + id + " is not known"
+                : "node " + id + " has the wrong address " + address,
+            "see 'raftctl member ls'");
+      }
+      return usable;
+    }
+  }
+
+  private ClusterStatus.Row select(String selector, Deadline deadline) throws ClusterException {
+    if (selector.equals(NodeSelector.ALL)) {
+      throw ClusterException.usage(
+          "'all' names several nodes, and one is needed",
+          "name one by its id, or as leader or follower");
+    }
+    ClusterStatus status = Survey.status(endpoints, deadline);
+    return status.node(NodeSelector.of(status).selectOne(selector)).orElseThrow();
+  }
+
+  /// The ids that the words select, each once. An id selects itself, even if no node has it. The
+  /// cluster is queried only if there are other words.
+  public List<String> ids(List<String> words) throws ClusterException {
+    Set<String> ids = new LinkedHashSet<>();
+    for (String word : words) {
+      boolean selects = NodeSelector.WORDS.contains(word);
+      ids.addAll(selects ? NodeSelector.of(status()).select(List.of(word)) : List.of(word));
+    }
+    return List.copyOf(ids);
+  }
+
+  /// Committed entries of one node from `from` on, as many as it gives at once; none if nothing is
+  /// committed there within `wait`, which is added to the time limit.
+  public List<LogEntry> log(Address node, long from, Duration wait) throws ClusterException {
+    return new NodeClient(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
+  }
+
+  /// The log from an index on. It begins at one node, and continues at any node that the selector
+  /// allows.
+  ///
+  /// @param selector an id, `leader` or `follower`; null for any node
+  public LogFeed feed(@Nullable String selector, Address first, long from) {
+    return new LogFeed(this, reader(first, selector), from);
+  }
+
+  private ResumingReader reader(Address first, @Nullable String selector) {
+    return new ResumingReader(
+        first,
+        avoided -> selector == null ? furthest(avoided) : locate(selector, cluster.deadline()),
+        cluster.timeout());
+  }
+
+  /// The last events of all nodes, and then the state of each node, as JSON objects
+  /// (docs/test/events.md).
+  public List<JsonObject> events() throws ClusterException {
+    ResumingReader reader = reader(furthest(List.of()), null);
+    try {
+      return reader.next(node -> cluster.callNode(node, cluster.deadline(), NodeClient::events));
+    } catch (ClusterException e) {
+      throw lacking("does not send events", e);
+    }
+  }
+
+  /// Cuts or heals every link of a node.
+  public BlockedLinks setLinks(String node, boolean blocked) throws ClusterException {
+    return setLinks(node, blocked, Map.of("node", node));
+  }
+
+  /// Cuts or heals the link from one node to another, in this direction.
+  public BlockedLinks setLink(String from, String to, boolean blocked) throws ClusterException {
+    return setLinks(from, blocked, Map.of("from", from, "to", to));
+  }
+
+  /// Sends the request to the node itself, since its peers may not reach it. If it cannot be found
+  /// or does not answer from here, each other node is asked to pass the request on.
+  private BlockedLinks setLinks(String node, boolean blocked, Map<String, String> links)
+      throws ClusterException {
+    Deadline deadline = cluster.deadline();
+    List<Address> order = new ArrayList<>(endpoints.all());
+    Address direct = null;
+    try {
+      direct = locate(node, deadline);
+      order.remove(direct);
+      order.addFirst(direct);
+      order.addLast(direct); // It may only be slow.
+    } catch (ClusterException e) {
+      // Another node may know it.
+    }
+    Problem last = Problem.unavailable("no node answered in time", "see 'raftctl status'");
+    for (Address endpoint : order) {
+      try {
+        return new NodeClient(endpoint, deadline).setLinks(blocked, links);
+      } catch (AttemptException e) {
+        boolean isUnknown = e.problem().code() == ErrorCode.INDETERMINATE;
+        if (!(isUnknown || e.failure().isTemporary())
+            || (endpoint.equals(direct) && e.failure().answered())) {
+          throw e;
+        }
+        last = isUnknown || last.code() != ErrorCode.INDETERMINATE ? e.problem() : last;
+      }
+    }
+    throw new ClusterException(endpoints.helped(last))
+        .ifUnknown(
+            "whether node " + node + " has changed its links",
+            "check with 'raftctl status', or run it again, which is safe");
+  }
+}

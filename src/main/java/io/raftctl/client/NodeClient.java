@@ -1,0 +1,244 @@
+package io.raftctl.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Address;
+import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Exchange;
+import io.raftctl.api.Exchange.Answered;
+import io.raftctl.api.Exchange.Failed;
+import io.raftctl.api.Json;
+import io.raftctl.api.Members;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Sends single requests to one node (docs/use/http.md), and translates their errors. It repeats
+/// nothing. Only a request that changes something can fail as INDETERMINATE.
+///
+/// @param deadline the time by which the node must answer
+/// @param end the time until which a node that has begun to answer a read may go on
+public record NodeClient(Address address, Deadline deadline, Deadline end) {
+  /// The beginning of the answer to a client's request on another port of a node.
+  private static final String NO_CLIENT_PORT = "there is no such path; the paths are /";
+
+  /// The time without the beginning of a slow answer after which a node must show that it works. If
+  /// it does not, there is still time to ask the next leader within the default limit of 5 seconds.
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
+
+  /// Reads an answer.
+  public interface Parser<T> {
+    /// Null for an answer of another shape.
+    @Nullable T parse(JsonObject json);
+  }
+
+  public NodeClient(Address address, Deadline deadline) {
+    this(address, deadline, deadline);
+  }
+
+  /// @throws ClusterException if no client can use the address, which release 0.1.0 has accepted
+  ///   for members
+  public static NodeClient at(String address, Duration timeout) throws ClusterException {
+    try {
+      return new NodeClient(Address.parseEndpoint(address), Deadline.after(timeout));
+    } catch (IllegalArgumentException e) {
+      throw ClusterException.unavailable(
+          "a node has the unusable address " + address, String.valueOf(e.getMessage()));
+    }
+  }
+
+  public NodeReport status() throws ClusterException {
+    return get("/v1/status", NodeClient::report);
+  }
+
+  static @Nullable NodeReport report(JsonObject json) {
+    return NodeReport.isStatus(json) ? NodeReport.of(json) : null;
+  }
+
+  /// Reads the state machine.
+  ///
+  /// @param consistency `linearizable` or `lease`
+  public Outcome.Done query(String command, String consistency) throws ClusterException {
+    JsonObject request = timed(end, Map.of("command", command, "consistency", consistency));
+    return read("/v1/read", request, json -> Outcome.Done.of(RequestId.NONE, json));
+  }
+
+  /// The members by the node's own log.
+  public Members members() throws ClusterException {
+    return get("/v1/members", Members::of);
+  }
+
+  /// Cuts or heals links. If they are those of another node, this one passes the request on.
+  ///
+  /// @param links `node`, or `from` and `to`; empty for all links of this node
+  public BlockedLinks setLinks(boolean blocked, Map<String, String> links) throws ClusterException {
+    return change(blocked ? "/v1/block" : "/v1/unblock", new JsonObject(links), BlockedLinks::of);
+  }
+
+  /// Committed entries from `from` on, as many as the node gives at once; none if nothing is
+  /// committed there within `wait`.
+  public List<LogEntry> log(long from, Duration wait) throws ClusterException {
+    Answered answer = get("/v1/log?from=" + from + "&waitMillis=" + wait.toMillis());
+    List<LogEntry> entries = new ArrayList<>();
+    for (String line : lines(answer)) {
+      entries.add(parse(new Answered(200, line.getBytes(UTF_8)), LogEntry::of));
+    }
+    return entries;
+  }
+
+  /// The events that the nodes have kept, and then the state of each node (docs/test/events.md).
+  List<JsonObject> events() throws ClusterException {
+    return lines(get("/v1/events?follow=false")).stream()
+        .filter(line -> line.startsWith("data: {")) // Other data are only a time.
+        .map(line -> Json.object(line.substring("data: ".length())))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  private List<String> lines(Answered answer) throws AttemptException {
+    if (answer.status() != 200) {
+      throw refusal(answer);
+    }
+    return new String(answer.body(), UTF_8).lines().toList();
+  }
+
+  /// Calls a route of a node's port for operators, whose errors are a line of text.
+  ///
+  /// @param route the path with its query; without a query it changes nothing
+  public JsonObject operate(String route) throws ClusterException {
+    // The JDK resends a GET by itself when a connection breaks, and a clock would jump twice.
+    Answered answer =
+        route.contains("?")
+            ? answer(Exchange.start(address, route, new byte[0], deadline).await(), true)
+            : get(route);
+    if (answer.status() != 200) {
+      String line =
+          new String(answer.body(), UTF_8).lines().findFirst().orElse("status " + answer.status());
+      throw new ClusterException(
+          new Problem(
+              answer.status() == 400 ? ErrorCode.INVALID : ErrorCode.UNAVAILABLE, line, ""));
+    }
+    return parse(answer, json -> json);
+  }
+
+  <T> T get(String path, Parser<T> parser) throws ClusterException {
+    return parse(get(path), parser);
+  }
+
+  private Answered get(String path) throws AttemptException {
+    return answer(Exchange.start(address, path, null, deadline).await(), false);
+  }
+
+  /// Sends a request that may safely arrive twice.
+  public <T> T read(String path, JsonObject request, Parser<T> parser) throws ClusterException {
+    Exchange exchange = Exchange.start(address, path, bytes(request), end);
+    Exchange.Result result = exchange.await(deadline.remaining());
+    if (exchange.isCutShort()) {
+      throw ClusterException.unavailable(
+          address + " was still sending its answer when the time was over",
+          "give it more time with --timeout");
+    }
+    if (exchange.isTooLarge() && result instanceof Failed(Problem problem)) {
+      throw new ClusterException(new Problem(ErrorCode.TOO_LARGE, problem.message(), ""));
+    }
+    return parse(answer(result, false), parser);
+  }
+
+  /// Sends a request that changes something. Without an answer, it may have been accepted.
+  <T> T change(String path, JsonObject request, Parser<T> parser) throws ClusterException {
+    return parse(
+        answer(Exchange.start(address, path, bytes(request), deadline).await(), true), parser);
+  }
+
+  /// Requests an answer that is read while it arrives. The caller closes it.
+  public InputStream stream(String path, byte[] body) throws ClusterException {
+    return body(Exchange.stream(address, path, body, deadline).await());
+  }
+
+  /// A snapshot of the node's state. A state machine may need long for it, and sends nothing
+  /// meanwhile. So it has until [#end], as long as the node answers requests for its status.
+  InputStream snapshot() throws ClusterException {
+    String path = "/v1/snapshot?timeoutMillis=" + Math.max(1, end.remaining().toMillis());
+    Exchange exchange = Exchange.stream(address, path, null, end);
+    while (!exchange.endsWithin(SILENCE_MAX) && !end.isOver()) {
+      if (!Survey.answers(address) && !exchange.result().isDone()) {
+        return body(exchange.giveUp(address + " does not answer"));
+      }
+    }
+    return body(exchange.await());
+  }
+
+  private InputStream body(Exchange.Result result) throws AttemptException {
+    Answered answer = answer(result, false);
+    InputStream stream = answer.stream();
+    if (stream == null) {
+      throw refusal(answer);
+    }
+    return stream;
+  }
+
+  /// The fields of a request, with a time limit that ends a little before `limit`, so that the
+  /// answer arrives.
+  static JsonObject timed(Deadline limit, Map<String, ?> fields) {
+    long millis = limit.remaining().toMillis();
+    JsonObject request = new JsonObject(fields);
+    request.put("timeoutMillis", Math.max(1, millis - Math.min(millis / 4, 200)));
+    return request;
+  }
+
+  private static byte[] bytes(JsonObject request) {
+    return JsonWriter.string(request).getBytes(UTF_8);
+  }
+
+  static Answered answer(Exchange.Result result, boolean changes) throws AttemptException {
+    if (result instanceof Failed(Problem problem)) {
+      boolean isHarmless = !changes && problem.code() == ErrorCode.INDETERMINATE;
+      throw new AttemptException(
+          isHarmless ? problem.withCode(ErrorCode.UNAVAILABLE) : problem, false);
+    }
+    return (Answered) result;
+  }
+
+  <T> T parse(Answered answer, Parser<T> parser) throws AttemptException {
+    JsonObject json = answer.status() == 200 ? Json.object(answer.body()) : null;
+    T value = json == null ? null : parser.parse(json);
+    if (value == null) {
+      throw refusal(answer);
+    }
+    return value;
+  }
+
+  /// Translates an error of a node or of etcd's gateway. After a first blank, it has the status
+  /// 200.
+  private AttemptException refusal(Answered answer) {
+    JsonObject json = Json.object(answer.body());
+    Problem problem = json == null ? null : Problem.fromJson(json);
+    problem = json == null || problem != null ? problem : EtcdRefusal.of(json);
+    if (problem == null) {
+      problem =
+          new String(answer.body(), UTF_8).startsWith(NO_CLIENT_PORT)
+              ? new Problem(
+                  ErrorCode.FAILED,
+                  address + " is a node's port for operators or metrics, not its port for clients",
+                  "use the port of its --listen")
+              : new Problem(
+                  ErrorCode.FAILED,
+                  address + " does not answer like a raftctl node",
+                  "check the host and the port");
+    }
+    boolean isFollower = problem.code() == ErrorCode.NOT_LEADER; // No command reports this code.
+    return new AttemptException(
+        isFollower ? problem.withCode(ErrorCode.UNAVAILABLE) : problem, true);
+  }
+}

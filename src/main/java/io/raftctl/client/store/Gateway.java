@@ -1,0 +1,69 @@
+package io.raftctl.client.store;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The JSON of etcd's gateway (docs/use/etcd.md). It writes numbers as strings and bytes in base64,
+/// and leaves out fields that are empty or 0.
+final class Gateway {
+  private Gateway() {}
+
+  static JsonObject json(KeyRange keys) {
+    JsonObject json = new JsonObject();
+    json.put("key", Base64.getEncoder().encodeToString(keys.start().toArray()));
+    json.put("range_end", Base64.getEncoder().encodeToString(keys.end().toArray()));
+    return json;
+  }
+
+  static JsonObject json(Request.Range range, boolean stale) {
+    JsonObject json = json(range.keys());
+    json.put("revision", String.valueOf(range.revision()));
+    json.put("limit", String.valueOf(range.limit()));
+    json.put("keys_only", range.keysOnly());
+    json.put("serializable", stale);
+    return json;
+  }
+
+  static StoreClient.Pairs pairs(JsonObject reply) {
+    List<KeyValue> pairs = objects(reply, "kvs").map(Gateway::pair).toList();
+    return new StoreClient.Pairs(revision(reply), pairs, reply.getBoolean("more"));
+  }
+
+  static List<KeyValue> events(JsonObject reply) {
+    return objects(reply, "events").map(it -> pair(it.getObject("kv", new JsonObject()))).toList();
+  }
+
+  static Stream<JsonObject> objects(JsonObject json, String field) {
+    return Stream.ofNullable(Json.objects(json, field)).flatMap(List::stream);
+  }
+
+  private static KeyValue pair(JsonObject json) {
+    return KeyValue.of(
+        bytes(json.getString("key", "")),
+        bytes(json.getString("value", "")),
+        number(json, "create_revision"),
+        number(json, "mod_revision"),
+        number(json, "version"),
+        number(json, "lease"));
+  }
+
+  static Bytes bytes(String base64) {
+    return Bytes.wrap(Base64.getDecoder().decode(base64));
+  }
+
+  /// The newest revision of the node that has sent the reply.
+  static long revision(JsonObject reply) {
+    return number(reply.getObject("header", new JsonObject()), "revision");
+  }
+
+  static long number(JsonObject json, String field) {
+    return Long.parseLong(json.getString(field, "0"));
+  }
+}
