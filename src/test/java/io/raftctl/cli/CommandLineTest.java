@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
@@ -33,8 +34,8 @@ class CommandLineTest {
       {"id":"1","address":"h:1","role":"leader","term":3,"commitIndex":9,"appliedIndex":9,\
       "lastIndex":9,"lag":0,"blocked":false,"reachable":true},
       {"id":"2","address":"h:2","role":null,"term":null,"commitIndex":null,"appliedIndex":null,\
-      "lastIndex":null,"firstIndex":null,"snapshotIndex":null,"lag":null,"blocked":null,\
-      "reachable":false},
+      "lastIndex":null,"lastTerm":null,"firstIndex":null,"snapshotIndex":null,"blocked":null,\
+      "blockedLinks":null,"formats":null,"droppedByFault":null,"lag":null,"reachable":false},
       {"id":"3","address":"h:3","role":"follower","term":3,"commitIndex":8,"appliedIndex":7,\
       "lastIndex":9,"lag":2,"blocked":true,"reachable":true}]}\
       """;
@@ -256,29 +257,7 @@ class CommandLineTest {
     assertThat(run.json().keySet()).containsExactly("cluster", "leader", "term", "nodes");
     assertThat(run.json().isNull("leader")).isTrue();
     JsonObject down = (JsonObject) run.json().getArray("nodes").get(1);
-    assertThat(down).isEqualTo(node("2", "h:2"));
-    assertThat(down.keySet()).containsExactlyElementsOf(node("2", "h:2").keySet());
-  }
-
-  private static JsonObject node(String id, String address) {
-    JsonObject node = new JsonObject();
-    node.put("id", id);
-    node.put("address", address);
-    for (String unknown :
-        List.of(
-            "role",
-            "term",
-            "commitIndex",
-            "appliedIndex",
-            "lastIndex",
-            "firstIndex",
-            "snapshotIndex",
-            "lag",
-            "blocked")) {
-      node.put(unknown, null);
-    }
-    node.put("reachable", false);
-    return node;
+    assertThat(CLUSTER).contains(JsonWriter.string(down));
   }
 
   @Test
