@@ -494,8 +494,7 @@
         </configuration>
       </plugin>
 
-      <!-- The jar that holds all libraries, as an artifact without dependencies. The launcher names its
-           start-up caches by the hash. -->
+      <!-- The jar that holds all libraries, as an artifact without dependencies. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
@@ -518,9 +517,22 @@
               <artifactId>${project.artifactId}</artifactId>
               <version>${project.version}</version>
               <packaging>jar</packaging>
-              <files>${raftctl.jar}.sha256</files>
-              <types>jar.sha256</types>
-              <classifiers/>
+            </configuration>
+          </execution>
+          <!-- The launcher names its start-up caches by this hash. -->
+          <execution>
+            <id>hash</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install-file</goal>
+            </goals>
+            <configuration>
+              <file>${raftctl.jar}.sha256</file>
+              <groupId>${project.groupId}</groupId>
+              <artifactId>${project.artifactId}</artifactId>
+              <version>${project.version}</version>
+              <packaging>jar.sha256</packaging>
+              <generatePom>false</generatePom>
             </configuration>
           </execution>
         </executions>

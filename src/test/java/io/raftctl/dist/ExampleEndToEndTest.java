@@ -43,7 +43,11 @@ class ExampleEndToEndTest {
   @Test
   void testsOfTheExamplePass() throws Exception {
     // All that `mvn install` does, except for building the jar that other tests use.
-    maven(BASE, "install:install-file@program", "antrun:run@extension");
+    maven(
+        BASE, "install:install-file@program", "install:install-file@hash", "antrun:run@extension");
+    assertThat(folder.resolve("repository/io/raftctl/raftctl"))
+        .as("without the hash, the nodes get no start-up cache")
+        .isDirectoryRecursivelyContaining("glob:**/raftctl-*.jar.sha256");
     Path example = Files.createDirectory(folder.resolve("example"));
     for (String file : List.of("pom.xml", "src/test/java/example/ClientTest.java")) {
       Files.createDirectories(example.resolve(file).getParent());
