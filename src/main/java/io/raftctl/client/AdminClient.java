@@ -237,7 +237,7 @@ public final class AdminClient {
     Deadline deadline = cluster.deadline();
     List<Address> others = endpoints.all().stream().filter(it -> !avoided.contains(it)).toList();
     Address furthest = Survey.furthest(others, deadline.atMost(LOCATE_MAX));
-    return furthest == null ? cluster.anyNode(deadline) : furthest;
+    return furthest == null ? Survey.first(endpoints, _ -> true, deadline) : furthest;
   }
 
   /// The address of a node from here: the endpoint that answers as this node, or else the address
@@ -307,9 +307,9 @@ public final class AdminClient {
   public List<JsonObject> events() throws ClusterException {
     ResumingReader reader = reader(furthest(List.of()), null);
     try {
-      return reader.next(node -> cluster.callNode(node, cluster.deadline(), NodeClient::events));
+      return reader.next(node -> new NodeClient(node, cluster.deadline()).events());
     } catch (ClusterException e) {
-      throw lacking("does not send events", e);
+      throw lacking("does not send events", new ClusterException(endpoints.helped(e.problem())));
     }
   }
 

@@ -3,7 +3,6 @@ package io.raftctl.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
@@ -40,13 +39,18 @@ public final class ClusterClient {
     T to(NodeClient node) throws ClusterException;
   }
 
+  /// Finds the node for the next attempt.
+  private interface Search {
+    LeaderSearch.Result in(String cluster) throws ClusterException;
+  }
+
   private final Endpoints endpoints;
   private final Duration timeout;
   private final AtomicReference<ClientSession> session;
   private final boolean isSeries;
 
   /// In a series, the node that has answered the last call.
-  private volatile @Nullable Found leader;
+  private volatile @Nullable Found answered;
 
   public ClusterClient(Endpoints endpoints, Duration timeout) {
     this(endpoints, timeout, new ClientSession());
@@ -105,8 +109,10 @@ public final class ClusterClient {
     for (int renewals = 0; ; renewals++) {
       ClientSession mine = Objects.requireNonNull(session.get());
       RequestId id = mine.next();
+      Retries retries = new Retries(Kind.COMMAND, timeout, deadline.nanos(), bytes);
       Call<Done> call =
           node -> {
+            mine.learn(retries.commitIndex());
             JsonObject request = NodeClient.timed(node.deadline(), Map.of(field, command));
             request.put("requestId", id.toString());
             request.put("since", mine.since());
@@ -114,7 +120,7 @@ public final class ClusterClient {
             return node.change("/v1/submit", request, json -> Done.of(id, json));
           };
       try {
-        Done done = call(Kind.COMMAND, deadline, bytes, mine, call);
+        Done done = run(retries, cluster -> searchLeader(cluster, deadline), call);
         mine.settle(id);
         return done;
       } catch (ClusterException e) {
@@ -130,23 +136,18 @@ public final class ClusterClient {
   }
 
   /// Reads linearizably.
-  public Done read(String command) throws ClusterException {
+  public ReadReply read(String command) throws ClusterException {
     return read(command, "linearizable");
   }
 
-  /// @param consistency `linearizable` or `lease`
-  public Done read(String command, String consistency) throws ClusterException {
-    return callLeader(Kind.READ, deadline(), node -> node.query(command, consistency));
-  }
-
-  /// Reads the state of the first node that answers, however old it is.
-  public StaleReply readStale(String command) throws ClusterException {
-    Map<String, String> read = Map.of("command", command, "consistency", "stale");
+  /// @param consistency `linearizable`, `lease`, or `stale` for the state of the first node that
+  ///   answers, however old it is
+  public ReadReply read(String command, String consistency) throws ClusterException {
     Deadline deadline = deadline();
-    return callNode(
-        anyNode(deadline),
-        deadline,
-        node -> node.read("/v1/read", NodeClient.timed(deadline, read), StaleReply::of));
+    Call<ReadReply> query = node -> node.query(command, consistency);
+    return consistency.equals("stale")
+        ? callAnyNode(deadline, query)
+        : callLeader(Kind.READ, deadline, query);
   }
 
   /// Finds out linearizably whether a request was applied.
@@ -175,43 +176,33 @@ public final class ClusterClient {
     }
   }
 
-  /// The first endpoint that answers, also if no leader is known.
-  public Address anyNode(Deadline deadline) throws ClusterException {
-    return Survey.first(endpoints, _ -> true, deadline);
-  }
-
-  /// Makes a single attempt at one node.
-  public <T> T callNode(Address node, Deadline deadline, Call<T> call) throws ClusterException {
-    try {
-      return call.to(new NodeClient(node, deadline));
-    } catch (AttemptException e) {
-      throw e.failure().isTemporary() ? new ClusterException(endpoints.helped(e.problem())) : e;
-    }
+  /// Reads from the first endpoint that answers, also if no leader is known. If the node refuses
+  /// for the moment, because it is busy or has just started, the read is repeated.
+  public <T> T callAnyNode(Deadline deadline, Call<T> call) throws ClusterException {
+    Retries retries = new Retries(Kind.READ, timeout, deadline.nanos(), 0);
+    return run(retries, _ -> new Found(Survey.first(endpoints, _ -> true, deadline), "", -1), call);
   }
 
   /// Finds the leader and calls it, and repeats this until the call is answered or given up.
   public <T> T callLeader(Kind kind, Deadline deadline, Call<T> call) throws ClusterException {
-    return call(kind, deadline, 0, null, call);
+    Retries retries = new Retries(kind, timeout, deadline.nanos(), 0);
+    return run(retries, cluster -> searchLeader(cluster, deadline), call);
   }
 
-  /// @param sender the session of a command, which needs a commit index before its first request
-  private <T> T call(
-      Kind kind, Deadline deadline, int commandBytes, @Nullable ClientSession sender, Call<T> call)
-      throws ClusterException {
-    Retries retries = new Retries(kind, timeout, deadline.nanos(), commandBytes);
-    Retries.Step step = retries.begin(leader, System.nanoTime());
-    leader = null;
+  private <T> T run(Retries retries, Search search, Call<T> call) throws ClusterException {
+    Retries.Step step = retries.begin(answered, System.nanoTime());
+    answered = null;
     while (true) {
       switch (step) {
         case Retries.Search(String cluster) ->
-            step = retries.searched(searchLeader(cluster, deadline), System.nanoTime());
+            step = retries.searched(search.in(cluster), System.nanoTime());
         case Retries.Send(Found to, long limit) -> {
-          if (sender != null) {
-            sender.learn(to.commitIndex());
-          }
           try {
-            T result = call.to(new NodeClient(to.node(), new Deadline(limit), deadline));
-            leader = isSeries ? to : null;
+            T result =
+                call.to(
+                    new NodeClient(
+                        to.node(), new Deadline(limit), new Deadline(retries.deadlineNanos())));
+            answered = isSeries ? to : null;
             return result;
           } catch (AttemptException e) {
             step = retries.failed(e.failure(), System.nanoTime());

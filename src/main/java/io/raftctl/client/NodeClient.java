@@ -15,13 +15,13 @@ import io.raftctl.api.Json;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
-import io.raftctl.api.RequestId;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Sends single requests to one node (docs/use/http.md), and translates their errors. It repeats
@@ -68,10 +68,12 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
 
   /// Reads the state machine.
   ///
-  /// @param consistency `linearizable` or `lease`
-  public Outcome.Done query(String command, String consistency) throws ClusterException {
-    JsonObject request = timed(end, Map.of("command", command, "consistency", consistency));
-    return read("/v1/read", request, json -> Outcome.Done.of(RequestId.NONE, json));
+  /// @param consistency `linearizable`, `lease` or `stale`
+  public ReadReply query(String command, String consistency) throws ClusterException {
+    return read(
+        "/v1/read",
+        timed(end, Map.of("command", command, "consistency", consistency)),
+        ReadReply::of);
   }
 
   /// The members by the node's own log.
@@ -83,7 +85,10 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
   ///
   /// @param links `node`, or `from` and `to`; empty for all links of this node
   public BlockedLinks setLinks(boolean blocked, Map<String, String> links) throws ClusterException {
-    return change(blocked ? "/v1/block" : "/v1/unblock", new JsonObject(links), BlockedLinks::of);
+    return change(
+        blocked ? "/v1/block" : "/v1/unblock",
+        new JsonObject(new TreeMap<>(links)),
+        BlockedLinks::of);
   }
 
   /// Committed entries from `from` on, as many as the node gives at once; none if nothing is

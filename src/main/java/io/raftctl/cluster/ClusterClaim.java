@@ -88,16 +88,12 @@ final class ClusterClaim {
   /// Waits for nodes whose parent was killed a moment ago. They end by themselves, but use their
   /// data until then.
   private static void awaitEndOfLeftovers(List<ClusterDescription> here) throws ClusterException {
-    long deadline = System.nanoTime() + LEFTOVER_TIMEOUT.toNanos();
     for (ClusterDescription cluster : here) {
       for (NodeDescription node : cluster.nodes()) {
-        while (node.running()) {
-          if (System.nanoTime() > deadline) {
-            throw ClusterException.unavailable(
-                "node " + node.id() + " of an earlier run is still running",
-                "end it with: raftctl local-cluster stop " + cluster.directory());
-          }
-          LocalCluster.pause();
+        if (!Polling.untilOrFail(LEFTOVER_TIMEOUT, () -> !node.running())) {
+          throw ClusterException.unavailable(
+              "node " + node.id() + " of an earlier run is still running",
+              "end it with: raftctl local-cluster stop " + cluster.directory());
         }
       }
     }

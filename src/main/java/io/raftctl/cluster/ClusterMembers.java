@@ -157,26 +157,21 @@ public final class ClusterMembers {
   /// caught up. The request at the end returns once the promotion is committed.
   private void awaitVote(NodeProcess newNode) throws ClusterException {
     Duration timeout = cluster.description().stretched(JOIN_TIMEOUT);
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!votes(newNode.id())) {
-      newNode.requireRunning();
-      if (System.nanoTime() > deadline) {
-        throw ClusterException.unavailable(
-            "node %s did not become a voter within %ds"
-                .formatted(newNode.id(), timeout.toSeconds()),
-            "status shows the nodes that are down; its log is " + newNode.log());
-      }
-      LocalCluster.pause();
+    if (!Polling.untilOrFail(timeout, () -> votes(newNode))) {
+      throw ClusterException.unavailable(
+          "node %s did not become a voter within %ds".formatted(newNode.id(), timeout.toSeconds()),
+          "status shows the nodes that are down; its log is " + newNode.log());
     }
     changeMembers(new Members.Change(List.of(), List.of(newNode.id()), List.of()));
   }
 
-  private boolean votes(String id) {
+  private boolean votes(NodeProcess node) throws ClusterException {
+    node.requireRunning();
     Observation view = cluster.observe();
     Members members = cluster.known();
     return view.leader().isPresent()
         && members != null
-        && members.member(id).filter(Members.Member::votes).isPresent();
+        && members.member(node.id()).filter(Members.Member::votes).isPresent();
   }
 
   /// Removes a node whose addition failed.

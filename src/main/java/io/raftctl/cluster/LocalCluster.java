@@ -5,7 +5,7 @@ import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.Outcome;
+import io.raftctl.client.ReadReply;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.cluster.observed.Parallel;
@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -130,14 +132,10 @@ public final class LocalCluster implements AutoCloseable {
       return;
     }
     Signal.TERM.sendTo(supervisor);
-    long deadline = System.nanoTime() + SUPERVISOR_TIMEOUT.toNanos();
-    while (supervisor.alive()) {
-      if (System.nanoTime() > deadline) {
-        throw ClusterException.unavailable(
-            "process " + supervisor.pid() + ", which runs the cluster, does not end",
-            "end it with: kill -9 " + supervisor.pid());
-      }
-      pause();
+    if (!Polling.untilOrFail(SUPERVISOR_TIMEOUT, () -> !supervisor.alive())) {
+      throw ClusterException.unavailable(
+          "process " + supervisor.pid() + ", which runs the cluster, does not end",
+          "end it with: kill -9 " + supervisor.pid());
     }
   }
 
@@ -214,14 +212,9 @@ public final class LocalCluster implements AutoCloseable {
   /// Observes the nodes until `wanted` is true or the time is over. Returns the last observation.
   public Observation await(Predicate<Observation> wanted, Duration timeout)
       throws ClusterException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      Observation view = observe();
-      if (wanted.test(view) || System.nanoTime() > deadline) {
-        return view;
-      }
-      pause();
-    }
+    AtomicReference<Observation> last = new AtomicReference<>();
+    var _ = Polling.untilOrFail(timeout, () -> wanted.test(last.updateAndGet(_ -> observe())));
+    return Objects.requireNonNull(last.get());
   }
 
   public List<String> ids() {
@@ -304,8 +297,8 @@ public final class LocalCluster implements AutoCloseable {
   public List<String> keys(String leader, String prefix) {
     return node(leader)
         .flatMap(node -> NEAR.ask(node.address(), it -> it.query("keys " + prefix, "linearizable")))
-        .filter(Outcome.Done::ok)
-        .map(Outcome.Done::reply)
+        .filter(ReadReply::ok)
+        .map(ReadReply::reply)
         .map(reply -> reply.lines().toList())
         .orElse(List.of());
   }
@@ -459,15 +452,5 @@ public final class LocalCluster implements AutoCloseable {
   static ClusterException isEnding() {
     return ClusterException.unavailable(
         "the cluster is ending", "start it again with 'raftctl local-cluster'");
-  }
-
-  /// Waits for a moment between two checks of a condition. Fails if the user interrupts.
-  static void pause() throws ClusterException {
-    try {
-      Thread.sleep(20);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.unavailable("interrupted", "");
-    }
   }
 }

@@ -293,7 +293,8 @@ public final class NodeProcess {
     // A frozen process cannot detect the end of its parent, so a guard does.
     now.guard = detached ? null : PauseGuard.of(now.identity);
     now.paused = Signal.STOP.sendTo(now.identity);
-    awaitFrozen(now);
+    // The process sends nothing once the signal has taken effect.
+    var _ = Polling.untilOrFail(KILL_TIMEOUT, () -> state(now) != State.RUNNING);
     if (now.exit.isDone()) {
       release(now); // The process has ended in the meantime, and its pid may be reused.
     }
@@ -415,14 +416,6 @@ public final class NodeProcess {
     if (process.isPresent()) {
       var exit = process.get().onExit().thenApply(ended -> OptionalInt.empty());
       watch(new Running(listed, exit));
-    }
-  }
-
-  /// Waits until the signal has taken effect. The process sends nothing afterwards.
-  private static void awaitFrozen(Running process) throws ClusterException {
-    long deadline = System.nanoTime() + KILL_TIMEOUT.toNanos();
-    while (state(process) == State.RUNNING && System.nanoTime() < deadline) {
-      LocalCluster.pause();
     }
   }
 

@@ -11,6 +11,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.cluster.MachineFaultsClient;
+import io.raftctl.cluster.Polling;
 import io.raftctl.cluster.observed.ClusterWatch;
 import io.raftctl.cluster.observed.NodeProbe;
 import java.time.Duration;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 /// These checks change nothing in the cluster.
 final class RemoteCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final long POLL_MILLIS = 50;
 
   private final Members members;
   private final SortedMap<String, String> addresses;
@@ -90,13 +90,9 @@ final class RemoteCluster {
     for (Members.Member member : members.members()) {
       requireHealthy(member.id());
     }
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (observe().leader().isEmpty()) {
-      if (System.nanoTime() > deadline) {
-        throw ClusterException.unavailable(
-            "the cluster has no leader with a majority", "see 'raftctl status'");
-      }
-      Thread.sleep(POLL_MILLIS);
+    if (!Polling.until(TIMEOUT, () -> observe().leader().isPresent())) {
+      throw ClusterException.unavailable(
+          "the cluster has no leader with a majority", "see 'raftctl status'");
     }
   }
 

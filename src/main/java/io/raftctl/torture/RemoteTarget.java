@@ -8,6 +8,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.cluster.ClusterLinks;
 import io.raftctl.cluster.MachineFaultsClient;
+import io.raftctl.cluster.Polling;
 import io.raftctl.torture.nemesis.Fault;
 import io.raftctl.torture.nemesis.Gate;
 import io.raftctl.torture.nemesis.Nemesis;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// ends this process.
 public final class RemoteTarget implements Target {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final long POLL_MILLIS = 50;
 
   private final RemoteCluster cluster;
   private final SortedMap<String, MachineFaultsClient> machines;
@@ -143,18 +143,12 @@ public final class RemoteTarget implements Target {
   /// Other clients may write meanwhile, so the logs need not become equal. Each node must apply the
   /// entries that the leader had after the clients of this run stopped.
   @Override
-  public boolean awaitAgreement(Duration atMost, BooleanSupplier over) throws InterruptedException {
-    long deadline = System.nanoTime() + atMost.toNanos();
+  public boolean awaitAgreement(Duration atMost, BooleanSupplier over)
+      throws ClusterException, InterruptedException {
     Convergence convergence = new Convergence();
-    while (true) {
-      if (convergence.reached(observe(), nodes().keySet())) {
-        return true;
-      }
-      if (over.getAsBoolean() || System.nanoTime() > deadline) {
-        return false;
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
+    Polling.Condition agree = () -> convergence.reached(observe(), nodes().keySet());
+    return Polling.until(atMost, () -> over.getAsBoolean() || agree.holds())
+        && (!over.getAsBoolean() || agree.holds());
   }
 
   /// The end of a remote process cannot be seen from here. Later checks notice a missing node.

@@ -3,7 +3,7 @@ package io.raftctl.torture;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.Outcome;
+import io.raftctl.client.ReadReply;
 import java.time.Duration;
 
 /// Deletes the keys of a run from a cluster that keeps running.
@@ -16,7 +16,7 @@ final class RunKeys {
   static void deleteAll(Endpoints endpoints, String prefix) {
     ClusterClient client = new ClusterClient(endpoints, TIMEOUT);
     try {
-      Outcome.Done keys = client.read("keys " + prefix);
+      ReadReply keys = client.read("keys " + prefix);
       if (keys.ok()) {
         keys.reply().lines().forEach(key -> client.submit("del " + key));
       }

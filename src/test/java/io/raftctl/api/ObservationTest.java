@@ -101,18 +101,19 @@ class ObservationTest {
     Observation even = view(node("1", "leader", 2, "1"), node("2", "follower", 2, "1"));
     assertThat(even.converged(Set.of("1", "2"))).isTrue();
     assertThat(even.converged(Set.of("1", "2", "3"))).as("3 runs and did not answer").isFalse();
-    NodeReport behind = new NodeReport("2", "follower", 2, "1", 6, 6, 7, 2, false, Set.of());
+    NodeReport behind = new NodeReport("2", Role.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of());
     assertThat(view(node("1", "leader", 2, "1"), behind).converged(Set.of("1", "2"))).isFalse();
   }
 
   @Test
   void nodesHaveCaughtUpAtTheIndex() {
     NodeReport leader = node("1", "leader", 2, "1");
-    NodeReport behind = new NodeReport("2", "follower", 2, "1", 6, 6, 7, 2, false, Set.of());
+    NodeReport behind = new NodeReport("2", Role.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of());
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2"), 6)).isTrue();
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2"), 7)).isFalse();
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2", "3"), 6)).as("no answer").isFalse();
-    NodeReport elsewhere = new NodeReport("3", "candidate", 3, null, 7, 7, 7, 2, false, Set.of());
+    NodeReport elsewhere =
+        new NodeReport("3", Role.CANDIDATE, 3, null, 7, 7, 7, 2, false, Set.of());
     assertThat(view(leader, behind, elsewhere).caughtUp(Set.of("3"), 6)).as("new term").isFalse();
     assertThat(view(behind).caughtUp(Set.of("2"), 6)).as("nobody leads").isFalse();
   }
@@ -130,8 +131,8 @@ class ObservationTest {
 
   private static Observation writing(long leader, long follower) {
     return view(
-        new NodeReport("1", "leader", 2, "1", leader, leader, leader, 2, false, Set.of()),
-        new NodeReport("2", "follower", 2, "1", follower, follower, leader, 2, false, Set.of()));
+        new NodeReport("1", Role.LEADER, 2, "1", leader, leader, leader, 2, false, Set.of()),
+        new NodeReport("2", Role.FOLLOWER, 2, "1", follower, follower, leader, 2, false, Set.of()));
   }
 
   @Test
@@ -186,11 +187,11 @@ class ObservationTest {
   }
 
   private static NodeReport node(String id, String role, long term, String leader) {
-    return new NodeReport(id, role, term, leader, 7, 7, 7, 2, false, Set.of());
+    return new NodeReport(id, Role.of(role), term, leader, 7, 7, 7, 2, false, Set.of());
   }
 
   private static NodeReport cut(NodeReport node, String... links) {
     return new NodeReport(
-        node.id(), node.role(), node.term(), node.leader(), 7, 7, 7, 2, false, Set.of(links));
+        node.id(), node.nodeRole(), node.term(), node.leader(), 7, 7, 7, 2, false, Set.of(links));
   }
 }

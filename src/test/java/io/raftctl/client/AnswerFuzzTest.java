@@ -56,7 +56,7 @@ class AnswerFuzzTest {
           ClusterStatus::of,
           NodeClient::report,
           Members::of,
-          StaleReply::of,
+          ReadReply::of,
           BlockedLinks::of,
           LogEntry::of);
 

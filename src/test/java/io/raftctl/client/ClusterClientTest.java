@@ -132,8 +132,18 @@ class ClusterClientTest {
   void unansweredStaleReadSaysWhatToCheck() throws Exception {
     try (ScriptedNode silent = ScriptedNode.leader(_ -> new Reply.Silence())) {
       ClusterClient client = client(Duration.ofSeconds(1), silent.endpoint());
-      assertThat(problem(() -> client.readStale("keys")).hint())
+      assertThat(problem(() -> client.read("keys", "stale")).hint())
           .isEqualTo("check the nodes with 'raftctl status', and the addresses in the test");
+    }
+  }
+
+  @Test
+  void staleReadThatABusyNodeRefusesIsRepeated() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    try (ScriptedNode node =
+        ScriptedNode.leader(
+            _ -> asked.incrementAndGet() < 3 ? error(503, "unavailable") : done("v"))) {
+      assertThat(client(TIMEOUT, node.endpoint()).read("get k", "stale").reply()).isEqualTo("v");
     }
   }
 
@@ -397,7 +407,7 @@ class ClusterClientTest {
                   case 3 -> new Reply.Json(200, "{}");
                   default -> done("v");
                 })) {
-      assertDone(client(TIMEOUT, leader.endpoint()).read("get k"));
+      assertThat(client(TIMEOUT, leader.endpoint()).read("get k").ok()).isTrue();
       assertThat(leader.count(READ)).isEqualTo(4);
     }
   }
@@ -408,8 +418,8 @@ class ClusterClientTest {
     String answer = ((Reply.Json) done("all keys")).body();
     try (ScriptedNode node =
         ScriptedNode.leader(_ -> new Reply.Working(Duration.ofMillis(2_500), answer))) {
-      assertThat(client(Duration.ofSeconds(20), node.endpoint()).read("keys"))
-          .isInstanceOf(Outcome.Done.class);
+      assertThat(client(Duration.ofSeconds(20), node.endpoint()).read("keys").reply())
+          .isEqualTo("all keys");
       assertThat(node.count(READ)).isOne();
     }
   }
@@ -429,7 +439,7 @@ class ClusterClientTest {
     try (ScriptedNode node =
         ScriptedNode.leader(
             _ -> reads.incrementAndGet() == 1 ? new Reply.Frozen() : done("all keys"))) {
-      assertDone(client(Duration.ofSeconds(20), node.endpoint()).read("keys"));
+      assertThat(client(Duration.ofSeconds(20), node.endpoint()).read("keys").ok()).isTrue();
       assertThat(reads).hasValue(2);
     }
   }

@@ -74,7 +74,7 @@ class FarClusterTest {
               LockSupport.parkNanos(Duration.ofMillis(2_500).toNanos());
               return done("v");
             })) {
-      assertThat(client(leader).read("get k")).isInstanceOf(Outcome.Done.class);
+      assertThat(client(leader).read("get k").reply()).isEqualTo("v");
       assertThat(leader.count("POST /v1/read")).isEqualTo(2);
     }
   }

@@ -31,6 +31,8 @@ final class Settled {
   /// The value of a key in the state of this node.
   static String valueOn(NodeProcess node, String key) throws ClusterException {
     Endpoints alone = Endpoints.parse(node.address(), "the test");
-    return new ClusterClient(alone, TIMEOUT, new ClientSession()).readStale("get " + key).reply();
+    return new ClusterClient(alone, TIMEOUT, new ClientSession())
+        .read("get " + key, "stale")
+        .reply();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.api.Role;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.torture.chart.ResponseTimeline;
@@ -63,7 +64,7 @@ class TortureTest {
       return new Observation(
           new TreeSet<>(List.of("1", "2", "3")),
           answering.stream()
-              .map(id -> new NodeReport(id, "follower", 2, "1", 7, 7, 7, 2, false, Set.of()))
+              .map(id -> new NodeReport(id, Role.FOLLOWER, 2, "1", 7, 7, 7, 2, false, Set.of()))
               .toList());
     }
 

@@ -137,7 +137,7 @@ public final class CertCommand implements Subcommand {
 
   private ExitCode issue(Path place, List<String> wanted, Duration valid, Report report)
       throws ClusterException, IOException {
-    boolean ofClients = Boolean.TRUE.equals(clients.getValue());
+    boolean ofClients = Options.isSet(clients);
     List<String> reached =
         hosts.getValue() == null ? List.of() : Endpoints.elements(hosts.getValue());
     if (wanted.isEmpty()) {

@@ -79,12 +79,9 @@ public final class ClientOptions {
     if (identity != null) {
       TlsIdentity.useInProcess(identity);
     }
-    List<String> given = endpoints.getValue();
     Endpoints found =
         Options.read(
-            () ->
-                Endpoints.find(
-                    given == null ? List.of() : given, console.env(), console.directory()));
+            () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));
     Path local = found.localCluster();
     if (identity == null && local != null) {
       new ClusterCertificates(local).useInProcess();

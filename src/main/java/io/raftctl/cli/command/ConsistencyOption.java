@@ -1,7 +1,5 @@
 package io.raftctl.cli.command;
 
-import com.grack.nanojson.JsonObject;
-import io.raftctl.client.StaleReply;
 import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,15 +33,6 @@ public final class ConsistencyOption {
 
   public boolean stale() {
     return value().equals("stale");
-  }
-
-  /// Adds the fields that show the age of a stale reply.
-  public static JsonObject addAge(StaleReply reply, JsonObject json) {
-    json.put("index", reply.index());
-    json.put("term", reply.term());
-    json.put("commitIndex", reply.commitIndex());
-    json.put("leaderSilentMillis", reply.leaderSilentMillis());
-    return json;
   }
 
   private static String parse(String text) {

@@ -144,13 +144,12 @@ final class NodeOptions {
   }
 
   boolean exitWithStdin() {
-    return Boolean.TRUE.equals(exitWithStdin.getValue());
+    return Options.isSet(exitWithStdin);
   }
 
   /// Whether to omit the warning that other hosts can reach the node without TLS.
   boolean insecure(Map<String, String> env) throws ClusterException {
-    return Boolean.TRUE.equals(insecure.getValue())
-        || value("RAFTCTL_INSECURE", env, "no", NodeOptions::parseYes);
+    return Options.isSet(insecure) || value("RAFTCTL_INSECURE", env, "no", NodeOptions::parseYes);
   }
 
   String id(Map<String, String> env) throws ClusterException {
@@ -229,8 +228,7 @@ final class NodeOptions {
         faults.getValue() != null
             ? faults.<Boolean>getValue()
             : value("RAFTCTL_FAULTS", env, "no", NodeOptions::parseYes),
-        Boolean.TRUE.equals(packets.getValue())
-            || value("RAFTCTL_BLOCK", env, "links", NodeOptions::parsePackets),
+        Options.isSet(packets) || value("RAFTCTL_BLOCK", env, "links", NodeOptions::parsePackets),
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
         tls,

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -150,6 +152,15 @@ public final class Options {
   /// `--tls-ca`.
   public static String variable(OptionSpec option) {
     return "RAFTCTL" + option.longestName().substring(1).replace('-', '_').toUpperCase(Locale.ROOT);
+  }
+
+  public static boolean isSet(OptionSpec flag) {
+    return Boolean.TRUE.equals(flag.getValue());
+  }
+
+  /// The values of an option or a parameter that takes several; empty if none is given.
+  public static List<String> all(ArgSpec argument) {
+    return Objects.requireNonNullElse(argument.getValue(), List.of());
   }
 
   public static OptionSpec flag(String name, String description) {

@@ -82,7 +82,7 @@ public final class FaultsCommand implements Subcommand {
     String sender = from.getValue();
     String receiver = to.getValue();
     boolean link = sender != null || receiver != null;
-    boolean twice = Boolean.TRUE.equals(all.getValue()) && words.size() > 1;
+    boolean twice = Options.isSet(all) && words.size() > 1;
     if (link == !words.isEmpty() || (sender == null) != (receiver == null) || twice) {
       String name = block ? "block" : "unblock";
       String takes = block ? "nodes" : "nodes or --all";
@@ -112,9 +112,8 @@ public final class FaultsCommand implements Subcommand {
   }
 
   private List<String> words() {
-    List<String> given = nodes.getValue();
-    List<String> words = new ArrayList<>(given == null ? List.of() : given);
-    if (Boolean.TRUE.equals(all.getValue())) {
+    List<String> words = new ArrayList<>(Options.all(nodes));
+    if (Options.isSet(all)) {
       words.add("all");
     }
     return words;

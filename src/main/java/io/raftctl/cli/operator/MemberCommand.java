@@ -59,8 +59,7 @@ public final class MemberCommand implements Subcommand {
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     String wanted = action.getValue();
-    List<String> given = nodes.getValue();
-    List<String> words = given == null ? List.of() : given;
+    List<String> words = Options.all(nodes);
     if (wanted.equals("ls") != words.isEmpty()) {
       String needed = wanted.equals("add") ? "needs ID=HOST:PORT" : "needs the ids of nodes";
       return misused(

@@ -68,7 +68,7 @@ public final class StatusCommand implements Subcommand {
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     AdminClient cluster = client.admin(report.console());
-    boolean watching = Boolean.TRUE.equals(watch.getValue());
+    boolean watching = Options.isSet(watch);
     return watching ? watch(cluster, report) : once(cluster, report);
   }
 

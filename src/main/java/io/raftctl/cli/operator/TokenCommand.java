@@ -60,8 +60,7 @@ public final class TokenCommand implements Subcommand {
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     String wanted = action.getValue();
-    List<String> given = ids.getValue();
-    List<String> words = given == null ? List.of() : given;
+    List<String> words = Options.all(ids);
     if (wanted.equals("revoke") == words.isEmpty()) {
       return report.misused(
           wanted.equals("revoke")

@@ -21,7 +21,6 @@ public final class RestoreFlags {
   }
 
   public RestoreOptions chosen() {
-    return new RestoreOptions(
-        !Boolean.TRUE.equals(keepRevision.getValue()), Boolean.TRUE.equals(dropTokens.getValue()));
+    return new RestoreOptions(!Options.isSet(keepRevision), Options.isSet(dropTokens));
   }
 }

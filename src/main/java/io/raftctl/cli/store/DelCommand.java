@@ -47,7 +47,7 @@ public final class DelCommand implements Subcommand {
   public ExitCode run(Report report) throws ClusterException, IOException {
     String name = key.getValue();
     ClusterClient cluster = client.client(report.console());
-    if (!StoreOptions.isSet(prefix)) {
+    if (!Options.isSet(prefix)) {
       return Submission.submit(cluster, CommandText.join(List.of("del", name)), report);
     }
     if (name.isEmpty()) { // Often a variable that was not set.

@@ -83,17 +83,17 @@ public final class ElectCommand implements Subcommand {
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
     List<String> words = command.words();
-    if (words.isEmpty() && !StoreOptions.isSet(observe)) {
+    if (words.isEmpty() && !Options.isSet(observe)) {
       return report.misused("elect needs a command or --observe", "put a command after --");
     }
-    if (StoreOptions.isSet(observe)
+    if (Options.isSet(observe)
         && Stream.of(value, ttl, onLost).anyMatch(it -> it.getValue() != null)) {
       return report.misused(
           "--observe does not take --value, --ttl or --on-lost",
           "they are for hosts that can be elected");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
-    if (StoreOptions.isSet(observe)) {
+    if (Options.isSet(observe)) {
       return observe(words, store, report);
     }
     OptionalInt code = OptionalInt.empty();

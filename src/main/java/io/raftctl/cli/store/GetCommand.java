@@ -10,8 +10,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Outcome.Done;
-import io.raftctl.client.StaleReply;
+import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.etcd.KeyJson;
 import io.raftctl.store.CommandText;
@@ -22,7 +21,6 @@ import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -69,44 +67,24 @@ public final class GetCommand implements Subcommand {
       return printRange(Bytes.of(name), store, report);
     }
     String command = CommandText.join(List.of("get", name));
-    if (consistency.stale()) {
-      StaleReply reply = cluster.readStale(command);
-      return reply.ok()
-          ? print(reply.reply(), json -> ConsistencyOption.addAge(reply, json), store, report)
-          : refused(reply.reply(), "this node has no key '" + name + "'", report);
+    ReadReply read = cluster.read(command, consistency.value());
+    if (!read.ok()) {
+      // A program behind `--exec` may have any reason for a negative reply.
+      String missing = consistency.stale() ? "this node has no key '" : "there is no key '";
+      return read.reply().equals(KeyValueStore.MISSING)
+          ? report.negative("not-found", missing + name + "'", "")
+          : report.negative("negative", "cannot get '" + name + "': " + read.reply(), "");
     }
-    Done done = cluster.read(command, consistency.value());
-    return done.ok()
-        ? print(done.reply(), json -> addPlace(done, json), store, report)
-        : refused(done.reply(), "there is no key '" + name + "'", report);
-  }
-
-  /// A program behind `--exec` may have any reason for a negative reply.
-  private ExitCode refused(String reply, String missing, Report report) {
-    return reply.equals(KeyValueStore.MISSING)
-        ? report.negative("not-found", missing, "")
-        : report.negative("negative", "cannot get '" + key.getValue() + "': " + reply, "");
-  }
-
-  private static JsonObject addPlace(Done done, JsonObject json) {
-    json.put("index", done.index());
-    json.put("term", done.term());
-    return json;
-  }
-
-  /// @param place adds the index and the term of the reply, or the age of a stale one
-  private ExitCode print(
-      String reply, UnaryOperator<JsonObject> place, StoreClient store, Report report)
-      throws ClusterException {
-    String name = key.getValue();
     Bytes exact =
-        Submission.mayBeAltered(reply) ? store.value(Bytes.of(name), consistency.stale()) : null;
-    Bytes value = exact == null ? Bytes.of(reply) : exact;
+        Submission.mayBeAltered(read.reply())
+            ? store.value(Bytes.of(name), consistency.stale())
+            : null;
+    Bytes value = exact == null ? Bytes.of(read.reply()) : exact;
     if (report.json()) {
       JsonObject json = new JsonObject();
       json.put("key", name);
       KeyJson.add("value", value, json);
-      report.line(place.apply(json));
+      report.line(read.addPlace(json));
     } else {
       KeyText.value(value, report);
     }
@@ -115,8 +93,8 @@ public final class GetCommand implements Subcommand {
 
   private ExitCode printRange(Bytes start, StoreClient store, Report report)
       throws ClusterException {
-    boolean many = StoreOptions.isSet(prefix);
-    boolean withoutValues = StoreOptions.isSet(keysOnly);
+    boolean many = Options.isSet(prefix);
+    boolean withoutValues = Options.isSet(keysOnly);
     Request.Range range =
         new Request.Range(
             many ? StoreOptions.prefix(start) : KeyRange.key(start),

@@ -12,8 +12,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.Outcome.Done;
-import io.raftctl.client.StaleReply;
+import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.keyspace.Bytes;
@@ -22,7 +21,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,36 +52,14 @@ public final class KeysCommand implements Subcommand {
     String start = prefix.getValue();
     String command = CommandText.join(start == null ? List.of("keys") : List.of("keys", start));
     ClusterClient cluster = client.client(report.console());
-    if (consistency.stale()) {
-      StaleReply reply = cluster.readStale(command);
-      return reply.ok()
-          ? print(reply.reply(), json -> ConsistencyOption.addAge(reply, json), cluster, report)
-          : refused(reply.reply(), report);
+    ReadReply read = cluster.read(command, consistency.value());
+    String reply = read.reply();
+    if (!read.ok()) { // Not every state machine program (`--exec`) supports `keys`.
+      return report.negative(
+          "negative",
+          "the state machine does not list keys: " + reply,
+          "send a command that it knows with 'raftctl submit'");
     }
-    Done done = cluster.read(command, consistency.value());
-    return done.ok()
-        ? print(done.reply(), json -> place(done, json), cluster, report)
-        : refused(done.reply(), report);
-  }
-
-  /// Not every state machine program (`--exec`) supports `keys`.
-  private static ExitCode refused(String reply, Report report) {
-    return report.negative(
-        "negative",
-        "the state machine does not list keys: " + reply,
-        "send a command that it knows with 'raftctl submit'");
-  }
-
-  private static JsonObject place(Done done, JsonObject json) {
-    json.put("index", done.index());
-    json.put("term", done.term());
-    return json;
-  }
-
-  /// @param place adds the place in the log at which the reply is valid
-  private ExitCode print(
-      String reply, UnaryOperator<JsonObject> place, ClusterClient cluster, Report report)
-      throws ClusterException {
     List<Bytes> exact = Submission.mayBeAltered(reply) ? exact(reply, cluster) : null;
     if (report.json()) {
       JsonObject json = new JsonObject();
@@ -91,7 +67,7 @@ public final class KeysCommand implements Subcommand {
           "keys",
           exact == null ? reply.lines().map(CommandText::unquote).map(Bytes::of) : exact.stream(),
           json);
-      report.line(place.apply(json));
+      report.line(read.addPlace(json));
     } else if (exact == null) {
       reply.lines().forEach(report::line);
     } else {

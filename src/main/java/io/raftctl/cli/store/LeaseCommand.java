@@ -60,7 +60,7 @@ public final class LeaseCommand implements Subcommand {
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
-    List<String> given = words.getValue() == null ? List.of() : words.getValue();
+    List<String> given = Options.all(words);
     String wanted = action.getValue();
     if (!wanted.equals("ls") && given.size() != 1) {
       String one = wanted.equals("grant") ? "time, such as 30s" : "id of a lease";
@@ -129,7 +129,7 @@ public final class LeaseCommand implements Subcommand {
       } else {
         report.line(String.valueOf(seconds));
       }
-      if (StoreOptions.isSet(once) || report.console().isClosed()) {
+      if (Options.isSet(once) || report.console().isClosed()) {
         return ExitCode.DONE;
       }
       Duration ttl = Duration.ofSeconds(seconds);

@@ -75,10 +75,6 @@ final class StoreOptions {
     return given == null ? 0 : given;
   }
 
-  static boolean isSet(OptionSpec flag) {
-    return Boolean.TRUE.equals(flag.getValue());
-  }
-
   /// All keys that start with the prefix. The key of a request cannot be empty, so an empty prefix
   /// begins with the first possible key.
   static KeyRange prefix(Bytes prefix) {

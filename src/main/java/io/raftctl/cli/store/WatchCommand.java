@@ -72,7 +72,7 @@ public final class WatchCommand implements Subcommand {
   public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
     List<String> words = command.words();
     Bytes name = Bytes.of(key.getValue());
-    boolean many = StoreOptions.isSet(prefix);
+    boolean many = Options.isSet(prefix);
     if (name.isEmpty() && !many) { // No write could end the wait for this key.
       return report.misused("the key is empty", "name a key, or add --prefix for all keys");
     }

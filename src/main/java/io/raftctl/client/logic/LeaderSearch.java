@@ -37,7 +37,7 @@ public final class LeaderSearch {
 
   /// @param node the leader, or a follower that will answer with the leader's address
   /// @param cluster the id of its cluster; empty if no node has named it
-  /// @param commitIndex the highest one that a node reported
+  /// @param commitIndex the highest one that a node reported; negative if it is not known
   public record Found(Address node, String cluster, long commitIndex) implements Result {
     /// The leader that a node of this cluster has named.
     public Found at(Address leader) {

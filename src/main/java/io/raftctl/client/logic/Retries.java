@@ -109,6 +109,16 @@ public final class Retries {
     this.commandBytes = commandBytes;
   }
 
+  public long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /// A commit index from before the last [Send], which a new session needs; negative if none is
+  /// known.
+  public long commitIndex() {
+    return target == null ? -1 : target.commitIndex();
+  }
+
   /// @param leader a node that has just answered as the leader, or null
   public Step begin(@Nullable Found leader, long nowNanos) {
     beganNanos = nowNanos;

@@ -1,7 +1,6 @@
 package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
@@ -164,16 +163,14 @@ public final class StoreClient {
   private final class Reads {
     private final ClusterClient client;
     private final Deadline deadline;
-
-    /// The node that gets all requests; null for the leader.
-    private final @Nullable Address node;
+    private final boolean stale;
 
     /// @param stale whether to ask the first node that answers, also if no leader is known. The
     ///   requests themselves say whether the node may answer alone
-    Reads(ClusterClient client, boolean stale) throws ClusterException {
+    Reads(ClusterClient client, boolean stale) {
       this.client = client;
       this.deadline = client.deadline();
-      this.node = stale ? client.anyNode(deadline) : null;
+      this.stale = stale;
     }
 
     /// Like [#send], but names the nodes that need an upgrade.
@@ -192,9 +189,9 @@ public final class StoreClient {
     /// @throws ClusterException with [ErrorCode#NOT_FOUND] if the cluster has no store
     JsonObject send(String route, JsonObject request) throws ClusterException {
       ClusterClient.Call<JsonObject> call = asked -> send(asked, route, request);
-      return node == null
-          ? client.callLeader(Retries.Kind.READ, deadline, call)
-          : client.callNode(node, deadline, call);
+      return stale
+          ? client.callAnyNode(deadline, call)
+          : client.callLeader(Retries.Kind.READ, deadline, call);
     }
 
     private static JsonObject send(NodeClient node, String route, JsonObject request)

@@ -5,7 +5,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.RequestStatus;
-import io.raftctl.client.StaleReply;
+import io.raftctl.client.ReadReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class CounterChecker {
     Endpoints alone = Endpoints.parse(String.valueOf(nodes.get(node)), "torture");
     ClusterClient client = new ClusterClient(alone, TIMEOUT);
     try {
-      StaleReply reply = client.readStale("get " + key);
+      ReadReply reply = client.read("get " + key, "stale");
       return reply.ok() ? reply.reply() : null;
     } catch (ClusterException e) {
       throw ClusterException.unavailable(

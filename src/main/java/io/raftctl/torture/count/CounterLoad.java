@@ -1,8 +1,10 @@
 package io.raftctl.torture.count;
 
+import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
+import io.raftctl.cluster.Polling;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
 import io.raftctl.torture.chart.Span;
@@ -23,8 +25,6 @@ public final class CounterLoad implements AutoCloseable {
   /// The timeout of half of the counters. It is too short for the election of a leader, so that
   /// some outcomes are unknown.
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
-
-  private static final long POLL_MILLIS = 5;
 
   private final List<Counter> counters = new ArrayList<>();
   private final RunClock clock;
@@ -54,16 +54,10 @@ public final class CounterLoad implements AutoCloseable {
   }
 
   /// Waits until so many more commands are acknowledged; returns false after a timeout.
-  public boolean awaitAcknowledged(long more, Duration atMost) throws InterruptedException {
+  public boolean awaitAcknowledged(long more, Duration atMost)
+      throws ClusterException, InterruptedException {
     long wanted = acknowledged.get() + more;
-    long deadline = System.nanoTime() + atMost.toNanos();
-    while (acknowledged.get() < wanted) {
-      if (System.nanoTime() > deadline) {
-        return false;
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
-    return true;
+    return Polling.until(atMost, () -> acknowledged.get() >= wanted);
   }
 
   /// The longest time without an acknowledgement that has ended so far.

@@ -4,18 +4,17 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
+import io.raftctl.cluster.Polling;
 import io.raftctl.cluster.observed.NodeProbe;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 
 /// Injects disk faults that need a restart of the node: failed syncs and flipped bits.
 final class DiskNemesis {
   private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
   private static final Duration FAILURE_TIME_MAX = Duration.ofSeconds(10);
-  private static final long POLL_MILLIS = 50;
   private static final int SYNCS_MAX = 50;
   private static final int FLIPS_MAX = 8;
 
@@ -42,11 +41,10 @@ final class DiskNemesis {
       gate.pass(() -> Repeater.USUAL.send(() -> failSync(node, at)));
     }
     targets.waitRandomTime();
-    long deadline = System.nanoTime() + FAILURE_TIME_MAX.toNanos();
-    while (those.stream().anyMatch(it -> it.state() != NodeProcess.State.DOWN)
-        && System.nanoTime() < deadline) {
-      Thread.sleep(POLL_MILLIS);
-    }
+    var _ =
+        Polling.until(
+            FAILURE_TIME_MAX,
+            () -> those.stream().allMatch(it -> it.state() == NodeProcess.State.DOWN));
     int failed = 0;
     for (NodeProcess node : those) {
       await(
@@ -101,15 +99,11 @@ final class DiskNemesis {
     }
   }
 
-  private static void await(String otherwise, BooleanSupplier condition)
+  private static void await(String otherwise, Polling.Condition condition)
       throws ClusterException, InterruptedException {
-    long deadline = System.nanoTime() + RECOVERY_TIME_MAX.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        throw ClusterException.negative(
-            "within " + RECOVERY_TIME_MAX.toSeconds() + "s " + otherwise, "");
-      }
-      Thread.sleep(POLL_MILLIS);
+    if (!Polling.until(RECOVERY_TIME_MAX, condition)) {
+      throw ClusterException.negative(
+          "within " + RECOVERY_TIME_MAX.toSeconds() + "s " + otherwise, "");
     }
   }
 }

@@ -6,6 +6,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.MachineFaultsClient.FaultEffects;
+import io.raftctl.cluster.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,8 +25,6 @@ final class MachineNemesis {
 
   /// How long a node is asked to end its faults if it does not answer.
   private static final Duration HEAL_TIME = Duration.ofSeconds(20);
-
-  private static final long POLL_MILLIS = 100;
 
   /// In a temporary cluster, this many writes make a snapshot due, which needs disk space.
   private static final int FILLERS = 8;
@@ -131,15 +130,14 @@ final class MachineNemesis {
   /// not last into the next round.
   private static void heal(List<MachineFaultsClient> machines)
       throws ClusterException, InterruptedException {
-    long deadline = System.nanoTime() + HEAL_TIME.toNanos();
     List<MachineFaultsClient> left = new ArrayList<>(machines);
-    left.removeIf(MachineFaultsClient::heal);
-    while (!left.isEmpty()) {
-      if (System.nanoTime() > deadline) {
-        throw MachineFaultsClient.unhealed(left.stream().map(MachineFaultsClient::id).toList());
-      }
-      Thread.sleep(POLL_MILLIS);
-      left.removeIf(MachineFaultsClient::heal);
+    if (!Polling.until(
+        HEAL_TIME,
+        () -> {
+          left.removeIf(MachineFaultsClient::heal);
+          return left.isEmpty();
+        })) {
+      throw MachineFaultsClient.unhealed(left.stream().map(MachineFaultsClient::id).toList());
     }
   }
 

@@ -7,6 +7,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
+import io.raftctl.cluster.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -14,7 +15,6 @@ import java.util.Random;
 /// Injects faults into a local cluster, whose processes it can kill and start. The random source
 /// draws the nodes and the details.
 public final class ProcessNemesis implements Nemesis {
-  private static final long POLL_MILLIS = 50;
   private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
 
   private final LocalCluster cluster;
@@ -153,13 +153,9 @@ public final class ProcessNemesis implements Nemesis {
     }
     String id = cluster.members().nextId();
     gate.pass(() -> replace(gone, id));
-    long deadline = System.nanoTime() + recoveryMax.toNanos();
-    while (!votes(id)) {
-      if (System.nanoTime() > deadline) {
-        throw ClusterException.negative(
-            "node " + id + " did not become a voter within " + recoveryMax.toSeconds() + "s", "");
-      }
-      Thread.sleep(POLL_MILLIS);
+    if (!Polling.until(recoveryMax, () -> votes(id))) {
+      throw ClusterException.negative(
+          "node " + id + " did not become a voter within " + recoveryMax.toSeconds() + "s", "");
     }
     return new Injection("replaced " + (dead ? "dead " : "") + gone.id() + " by " + id, 1);
   }

@@ -1,12 +1,12 @@
 package io.raftctl.torture.watch;
 
-import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
+import io.raftctl.cluster.Polling;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
@@ -33,7 +33,6 @@ public final class Watchers implements AutoCloseable {
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration COMPACTION_INTERVAL = Duration.ofMillis(300);
-  private static final long POLL_MILLIS = 5;
 
   /// The watches that begin before the keys are written: one of each kind.
   private static final int FIRST_WATCHERS = 6;
@@ -183,17 +182,15 @@ public final class Watchers implements AutoCloseable {
   /// Waits until each watch has passed its revision, or has ended.
   private void await(ToLongFunction<Watcher> revision)
       throws ClusterException, InterruptedException {
-    Deadline deadline = Deadline.after(TIMEOUT);
     for (Watcher watcher : watchers) {
       long wanted = revision.applyAsLong(watcher);
-      while (watcher.end() == null && (!watcher.hasBegun() || watcher.position() < wanted)) {
-        if (deadline.isOver()) {
-          throw ClusterException.negative(
-              "%s did not reach revision %d within %ds; it is at revision %d"
-                  .formatted(watcher.name(), wanted, TIMEOUT.toSeconds(), watcher.position()),
-              "");
-        }
-        Thread.sleep(POLL_MILLIS);
+      if (!Polling.until(
+          TIMEOUT,
+          () -> watcher.end() != null || (watcher.hasBegun() && watcher.position() >= wanted))) {
+        throw ClusterException.negative(
+            "%s did not reach revision %d within %ds; it is at revision %d"
+                .formatted(watcher.name(), wanted, TIMEOUT.toSeconds(), watcher.position()),
+            "");
       }
     }
   }
