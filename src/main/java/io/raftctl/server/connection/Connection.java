@@ -15,6 +15,7 @@ public final class Connection {
   final Connections all;
   final Channel channel;
   final boolean ofOperators;
+  final int bytes;
   Place place = Place.NONE;
   @Nullable Hold hold;
 
@@ -33,7 +34,8 @@ public final class Connection {
     default void sayGoodbye() {}
   }
 
-  Connection(Connections all, Channel channel, boolean ofOperators) {
+  Connection(Connections all, Channel channel, boolean ofOperators, int bytes) {
+    this.bytes = bytes;
     this.all = all;
     this.channel = channel;
     this.ofOperators = ofOperators;
@@ -51,9 +53,12 @@ public final class Connection {
     return isMember ? all.budget().newAccount() : account;
   }
 
-  /// Whether the connection may send requests other than health probes.
-  public boolean admit() {
-    return place == Place.GUEST ? all.admit(this) : place != Place.NONE;
+  /// Whether the connection has a lasting place, which a stream needs. A guest looks for one now.
+  public boolean findPlace() {
+    if (place == Place.GUEST) {
+      all.findPlace(this);
+    }
+    return place != Place.GUEST && place != Place.NONE;
   }
 
   /// From now on, the connection is never closed to make room.

@@ -18,15 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// The connections of all ports of a node. Owned by the thread that serves them.
 ///
 /// A new connection gets one of the places for clients. If none is free, it is a guest on the
-/// [Share#ALLOWANCE], because only its first request shows whether it is a member or a health
-/// probe. Those are served. Another guest takes the place of the client that has been idle longest,
-/// or is refused. Guests cannot use the allowance up, because a new one displaces the oldest.
+/// [Share#ALLOWANCE], because only its first request shows whether it is a member.
+/// - A member stays. Another guest takes the place of the client that has been idle longest.
+/// - If no client is idle, the guest remains one. Its requests are answered, such as health probes,
+///   but it cannot open a stream.
+/// - Guests cannot use the allowance up, because a new one displaces the oldest.
 public final class Connections {
   /// The limit for clients, however large the memory is. Each connection is an open file.
   public static final int CLIENTS_MAX = 4096;
 
-  /// The estimated memory of a connection without requests.
-  static final int CONNECTION_BYTES = 12 << 10;
+  /// The memory of a connection without requests.
+  static final int PLAIN_BYTES = 8 << 10;
+
+  static final int TLS_BYTES = 16 << 10;
 
   private static final int GUESTS_MAX = 512;
   private static final int OPERATORS_MAX = 256;
@@ -73,26 +77,24 @@ public final class Connections {
     NONE
   }
 
-  /// @param clientsMax lowered if the budget has room for fewer
+  /// @param clientsMax the budget may have room for fewer
   /// @param log takes a line when the limit is reached, at a limited rate
   public Connections(Budget budget, int clientsMax, EventExecutor thread, Consumer<String> log) {
     this.budget = budget;
     this.thread = thread;
     this.log = new RateLimitedLog(log);
-    this.clientsMax = (int) Math.min(clientsMax, places(Share.CONNECTIONS));
-    this.operatorsMax = Math.min(OPERATORS_MAX, places(Share.ALLOWANCE) / 2);
+    this.clientsMax = clientsMax;
+    this.operatorsMax = Math.min(OPERATORS_MAX, budget.limit(Share.ALLOWANCE) / TLS_BYTES / 2);
     var _ = thread.scheduleAtFixedRate(this::passSecond, 1, 1, TimeUnit.SECONDS);
-  }
-
-  private long places(Share share) {
-    return budget.limit(share) / CONNECTION_BYTES;
   }
 
   /// Registers a new connection. Closes it if members and operators use the whole allowance.
   ///
   /// @param ofOperators whether it has arrived at a port for operators or for monitoring
-  public Connection accept(Channel channel, boolean ofOperators) {
-    Connection connection = new Connection(this, channel, ofOperators);
+  /// @param mayUseTls whether that port accepts TLS
+  public Connection accept(Channel channel, boolean ofOperators, boolean mayUseTls) {
+    Connection connection =
+        new Connection(this, channel, ofOperators, mayUseTls ? TLS_BYTES : PLAIN_BYTES);
     open.add(connection);
     if (!takeClientPlace(connection) && !takeGuestPlace(connection)) {
       connection.evict();
@@ -102,7 +104,7 @@ public final class Connections {
   }
 
   private boolean takeClientPlace(Connection connection) {
-    Hold hold = clients < clientsMax ? tryTake(Share.CONNECTIONS) : null;
+    Hold hold = clients < clientsMax ? tryTake(Share.CONNECTIONS, connection) : null;
     if (hold != null) {
       move(connection, Place.CLIENT, hold);
     }
@@ -112,11 +114,11 @@ public final class Connections {
   private boolean takeGuestPlace(Connection connection) {
     log.log(
         "the limit of %d connections of clients is reached; idle ones are closed to make room"
-            .formatted(clientsMax));
-    Hold hold = guests.size() < GUESTS_MAX ? tryTake(Share.ALLOWANCE) : null;
-    if (hold == null && !guests.isEmpty()) {
+            .formatted(clients));
+    Hold hold = guests.size() < GUESTS_MAX ? tryTake(Share.ALLOWANCE, connection) : null;
+    while (hold == null && !guests.isEmpty()) {
       evict(guests.getFirst());
-      hold = tryTake(Share.ALLOWANCE);
+      hold = tryTake(Share.ALLOWANCE, connection);
     }
     if (hold != null) {
       move(connection, Place.GUEST, hold);
@@ -124,23 +126,21 @@ public final class Connections {
     return hold != null;
   }
 
-  private @Nullable Hold tryTake(Share share) {
-    return budget.newAccount().tryTake(share, CONNECTION_BYTES);
+  private @Nullable Hold tryTake(Share share, Connection connection) {
+    return budget.newAccount().tryTake(share, connection.bytes);
   }
 
-  /// Finds a lasting place for a guest.
-  boolean admit(Connection guest) {
-    if (clients >= clientsMax && !idle.isEmpty()) {
+  /// Gives a guest a lasting place, if there is one.
+  void findPlace(Connection guest) {
+    while (!takeClientPlace(guest)) {
+      if (idle.isEmpty()) {
+        if (guest.ofOperators && operators < operatorsMax) {
+          move(guest, Place.OPERATOR, guest.hold);
+        }
+        return;
+      }
       evict(idle.getFirst());
     }
-    if (takeClientPlace(guest)) {
-      return true;
-    }
-    if (guest.ofOperators && operators < operatorsMax) {
-      move(guest, Place.OPERATOR, guest.hold);
-      return true;
-    }
-    return false;
   }
 
   private void evict(Connection connection) {

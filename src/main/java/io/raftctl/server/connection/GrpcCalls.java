@@ -44,7 +44,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
   /// The estimated memory of a call without its messages, and that of one that stays open.
   private static final int CALL_BYTES = 2 << 10;
 
-  private static final int STREAM_BYTES = 5 << 10;
+  private static final int STREAM_BYTES = 4 << 10;
 
   /// The estimated memory of a message that waits for the service, without its content.
   private static final int MESSAGE_BYTES = 64;
@@ -54,7 +54,6 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
   private static final String PEERS = "/raftctl.v1.Peer/";
   private static final String RELAY = "/raftctl.v1.Relay/";
-  private static final String ADMIN = "/raftctl.v1.Admin/";
   private static final String PROBE = "/grpc.health.v1.Health/Check";
   private static final int PROBE_BYTES_MAX = 1024;
 
@@ -296,8 +295,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
         isProbe = true;
         return null;
       }
-      // Nodes ask each other for their status, and for changes of the members.
-      if (!connection.admit() && !(path.startsWith(ADMIN) && isNode())) {
+      if (!connection.findPlace() && lasts) {
         return NO_PLACE;
       }
       long bytes = lasts ? STREAM_BYTES : CALL_BYTES;

@@ -37,7 +37,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -65,9 +64,6 @@ final class HttpConnection extends ChannelDuplexHandler {
   private static final Duration WRITE_MAX = Duration.ofSeconds(30);
   private static final Duration DISCARD_MAX = Duration.ofSeconds(5);
 
-  /// These requests are answered even if clients use all connections.
-  private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/health", "/metrics");
-
   private static final byte[] NO_BYTES = {};
 
   private final Routes routes;
@@ -82,6 +78,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   private byte[] body = NO_BYTES;
   private int bodyBytes;
   private int receivedSecond;
+  private boolean hasPlace;
 
   /// The memory of the current request, or of its answer.
   private final List<Hold> holds = new ArrayList<>(1);
@@ -166,7 +163,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     head = request;
     receivedSecond = connection.second();
     closeAfter(ctx, BODY_MAX);
-    boolean isAdmitted = isProbe(request) || connection.admit();
+    hasPlace = connection.findPlace();
     connection.setBusy(true);
     boolean restFollows = !HttpUtil.is100ContinueExpected(request);
     if (request.protocolVersion().majorVersion() != 1) {
@@ -175,18 +172,13 @@ final class HttpConnection extends ChannelDuplexHandler {
       refuse(ctx, Routes.Refusal.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > BODY_BYTES_MAX) {
       refuse(ctx, Routes.Refusal.TOO_LARGE, restFollows);
-    } else if (!isAdmitted || !makeRoom(HttpUtil.getContentLength(request, 0L))) {
+    } else if (!makeRoom(HttpUtil.getContentLength(request, 0L))) {
       refuse(ctx, Routes.Refusal.BUSY, restFollows);
     } else if (!restFollows) {
       ctx.writeAndFlush(
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
     }
-  }
-
-  private static boolean isProbe(HttpRequest request) {
-    int query = request.uri().indexOf('?');
-    return PROBES.contains(query < 0 ? request.uri() : request.uri().substring(0, query));
   }
 
   /// Lets the body have this many bytes, if the budget has room. A body that announces its length
@@ -285,12 +277,15 @@ final class HttpConnection extends ChannelDuplexHandler {
       start.run();
       return;
     }
-    Hold hold =
-        needed.share() == Share.STREAMS
-            ? connection.account().tryTake(needed.share(), needed.bytes())
-            : connection
-                .account()
-                .take(needed.share(), needed.bytes(), _ -> ctx.executor().execute(start));
+    Hold hold = null;
+    if (needed.share() != Share.STREAMS) {
+      hold =
+          connection
+              .account()
+              .take(needed.share(), needed.bytes(), _ -> ctx.executor().execute(start));
+    } else if (hasPlace) {
+      hold = connection.account().tryTake(needed.share(), needed.bytes());
+    }
     if (hold == null) {
       stream.close();
       disconnected.run();

@@ -49,7 +49,9 @@ public final class HttpPort implements AutoCloseable {
                   protected void initChannel(SocketChannel channel) {
                     channel.pipeline().addLast(new TlsGate(tls));
                     HttpConnection.addTo(
-                        channel.pipeline(), routes, connections.accept(channel, true));
+                        channel.pipeline(),
+                        routes,
+                        connections.accept(channel, true, tls.acceptsTls()));
                   }
                 })
             .bind(address)

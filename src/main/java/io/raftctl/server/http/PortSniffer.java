@@ -145,7 +145,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
       deadline =
           ctx.executor()
               .schedule((Runnable) ctx::close, firstBytesMax.toNanos(), TimeUnit.NANOSECONDS);
-      connection = connections.accept(ctx.channel(), false);
+      connection = connections.accept(ctx.channel(), false, tls.acceptsTls());
     }
 
     @Override

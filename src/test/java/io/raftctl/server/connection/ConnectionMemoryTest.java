@@ -22,6 +22,7 @@ import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.service.budget.Share;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -80,6 +81,7 @@ class ConnectionMemoryTest {
   }
 
   @Test
+  @LongRun
   void uploadThatStallsMakesRoomForOthers() throws Exception {
     Socket stalled = port.send(UPLOAD);
     Await.until("it has its memory", () -> port.budget.used(Share.REQUESTS) > 0);
@@ -127,6 +129,7 @@ class ConnectionMemoryTest {
     assertThat(port.budget.used(Share.REQUESTS)).as("all are open").isGreaterThan(100 * 2000);
   }
 
+  @LongRun
   @ParameterizedTest
   @ValueSource(strings = {"/long", "/pieces"})
   void httpClientsThatDoNotReadLoseTheirConnectionToOneThatDoes(String path) throws Exception {

@@ -11,6 +11,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.service.budget.Share;
@@ -50,10 +51,12 @@ class ConnectionsTest {
   }
 
   @Test
-  void clientBeyondTheLimitGetsARefusalThatItRetries() throws Exception {
+  void clientBeyondTheLimitGetsAnswersButNoStream() throws Exception {
     occupyAllPlaces();
-    assertThat(status(port.send(get("/")))).isEqualTo(503);
-    assertThatThrownBy(() -> put(port.channel()))
+    assertThat(status(port.send(get("/")))).isEqualTo(200);
+    put(port.channel());
+    assertThat(status(port.send(get("/endless")))).isEqualTo(503);
+    assertThatThrownBy(() -> WatchGrpc.newBlockingV2Stub(port.channel()).watch().read())
         .hasMessage("RESOURCE_EXHAUSTED: the node has too many connections; try again");
     assertThat(port.log).singleElement().asString().contains("the limit of 2 connections");
   }
@@ -79,7 +82,7 @@ class ConnectionsTest {
     assertThat(member.read()).isNotNull();
 
     Socket firstGuest = port.send("");
-    long guestsMax = port.budget.limit(Share.ALLOWANCE) / Connections.CONNECTION_BYTES;
+    long guestsMax = port.budget.limit(Share.ALLOWANCE) / Connections.PLAIN_BYTES;
     for (int i = 0; i < 2 * guestsMax; i++) {
       port.send("");
     }

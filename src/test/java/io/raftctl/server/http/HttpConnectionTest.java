@@ -41,7 +41,8 @@ class HttpConnectionTest {
       // Other clients use all memory.
     }
     Connections all = new Connections(budget, 1, connection.eventLoop(), _ -> {});
-    HttpConnection.addTo(connection.pipeline(), new NoRoutes(), all.accept(connection, false));
+    HttpConnection.addTo(
+        connection.pipeline(), new NoRoutes(), all.accept(connection, false, false));
   }
 
   @AfterEach

@@ -67,7 +67,7 @@ class SlowReaderTest {
         connection.pipeline(),
         new LongAnswers(),
         new Connections(new Budget(1 << 30), 1, connection.eventLoop(), _ -> {})
-            .accept(connection, false));
+            .accept(connection, false, false));
   }
 
   @AfterEach
