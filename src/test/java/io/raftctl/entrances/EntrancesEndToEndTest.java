@@ -121,6 +121,9 @@ class EntrancesEndToEndTest {
       if (!isReleased) {
         cell.answer = shown;
       }
+      if (answer.contains(Wire.NO_ANSWER)) {
+        break; // Each further cell might wait as long.
+      }
     }
     List<String> lines = new ArrayList<>();
     if (!actual.isEmpty()) {

@@ -29,14 +29,15 @@ import java.util.stream.Collectors;
 /// Runs one cell of the table. It replaces the variables in the requests, and writes the answer as
 /// one line that is the same in each run.
 final class Exchange {
-  /// The fields whose numbers depend on earlier requests or on time.
+  /// The fields whose numbers depend on earlier requests, on time or on the release.
   private static final Pattern CHANGING =
       Pattern.compile(
-          "index|term|asOf|as_of|.*(Index|_index|Term|_term)|leaderSilentMillis|hash|dbSize.*");
+          "index|term|asOf|as_of|.*(Index|_index|Term|_term)|leaderSilentMillis|formats|hash|dbSize.*");
 
   private static final Pattern REVISION = Pattern.compile("rev|(.*_)?revision|.*Revision");
   private static final String REVISION_IN_TEXT =
       "(?<=revision |revisions before |key is \\\\\")\\d+";
+  private static final String ONLY_IF_MIXED = "membersWithOldFormats|members_with_old_formats";
   private static final Set<String> BYTES = Set.of("key", "keys", "value", "name");
 
   /// The header of these answers has the revision of the request. Others have that of the node,
@@ -206,7 +207,9 @@ final class Exchange {
     for (Map.Entry<String, String> variable : variables.entrySet()) {
       text = text.replace(variable.getValue(), variable.getKey());
     }
-    return text.replaceAll("\\b[0-9a-f]{16}-1\\b", "#-1").replace("\n", "\\n");
+    return text.replaceAll("docs/([a-z]+/)?", "") // Release 0.2.0 has its pages in other folders.
+        .replaceAll("\\b[0-9a-f]{16}-1\\b", "#-1")
+        .replace("\n", "\\n");
   }
 
   private String part(Request request, String part) {
@@ -227,6 +230,7 @@ final class Exchange {
       case JsonObject header when field.equals("header") -> header(request, header);
       case JsonObject object ->
           object.keySet().stream()
+              .filter(name -> !name.matches(ONLY_IF_MIXED))
               .sorted()
               .map(name -> name + ":" + value(request, name, object.get(name)))
               .collect(Collectors.joining(" ", "{", "}"));

@@ -84,9 +84,11 @@ final class Wire implements AutoCloseable {
           .flatMap(service -> service.getMethods().stream())
           .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, method -> method));
 
+  static final String NO_ANSWER = "no answer: ";
+
   private static final List<String> HEADERS =
       List.of("Content-Type", "ETag", "Location", "Retry-After");
-  private static final int ANSWER_SECONDS_MAX = 20;
+  private static final int ANSWER_SECONDS_MAX = 15;
 
   private final HttpClient http;
   private final ChannelCredentials credentials;
@@ -131,7 +133,7 @@ final class Wire implements AutoCloseable {
       return reply.get(ANSWER_SECONDS_MAX, SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       reply.cancel(true);
-      return new Reply("no answer: " + e, Map.of(), List.of());
+      return new Reply(NO_ANSWER + e, Map.of(), List.of());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted during " + request.target(), e);
@@ -149,13 +151,15 @@ final class Wire implements AutoCloseable {
     List<String> lines = new ArrayList<>();
     int linesMax = response.statusCode() == 200 ? request.partsMax() : Integer.MAX_VALUE;
     try (BufferedReader body = new BufferedReader(new InputStreamReader(response.body(), UTF_8))) {
-      String line;
-      while (lines.size() < linesMax && (line = body.readLine()) != null) {
-        if (!line.isEmpty()) {
-          lines.add(line);
-          if (lines.size() == 1) {
-            afterFirstPart.run();
-          }
+      String line = body.readLine();
+      afterFirstPart.run();
+      for (int counted = 0; line != null; line = body.readLine()) {
+        if (line.isEmpty() || line.startsWith(":")) { // A comment of Server-Sent Events.
+          continue;
+        }
+        lines.add(line);
+        if (!line.startsWith("id: ") && ++counted == linesMax) {
+          break;
         }
       }
     }
