@@ -68,6 +68,14 @@ public record Problem(
         : new Problem(code, line.substring(0, end), line.substring(end + 2));
   }
 
+  /// The problem in a line that ends with this hint ([#line]).
+  public static Problem of(ErrorCode code, String line, String hint) {
+    String end = "; " + hint;
+    return !hint.isEmpty() && line.endsWith(end)
+        ? new Problem(code, line.substring(0, line.length() - end.length()), hint)
+        : new Problem(code, line, "");
+  }
+
   /// The same problem with this request id.
   public Problem about(RequestId request) {
     return new Problem(code, message, hint, request, leader, leaderAddress);

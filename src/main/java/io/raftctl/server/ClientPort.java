@@ -8,10 +8,9 @@ import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcCalls;
 import io.raftctl.server.connection.GuardedService;
-import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.server.http.AllowedRoutes;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
+import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.transport.grpc.Caller;
 import io.raftctl.transport.grpc.Channels;
@@ -50,9 +49,8 @@ final class ClientPort implements AutoCloseable {
       throws IOException {
     InetSocketAddress resolved =
         new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-    CallAccess calls = new CallAccess(access);
-    AllowedRoutes routes = new AllowedRoutes(services.routes(calls), access, false);
-    List<ServerServiceDefinition> offered = services.services(ofNodes);
+    Routes routes = services.routes().forClients(access);
+    List<ServerServiceDefinition> offered = services.grpc(access, ofNodes);
     PortSniffer connections =
         new PortSniffer(routes, tls, all, GuardedService.lastingPaths(offered));
     Server server =
@@ -73,7 +71,6 @@ final class ClientPort implements AutoCloseable {
             .keepAliveTimeout(10, TimeUnit.SECONDS)
             .permitKeepAliveTime(5, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .intercept(calls)
             .intercept(new Caller())
             .addServices(offered.stream().map(GuardedService::of).toList())
             .build()

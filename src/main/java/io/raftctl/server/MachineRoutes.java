@@ -1,11 +1,11 @@
 package io.raftctl.server;
 
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.server.fault.DiskFaults;
-import io.raftctl.server.fault.ShiftedClock;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.fault.DiskFaults;
+import io.raftctl.service.fault.ShiftedClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,13 +25,12 @@ final class MachineRoutes {
   private MachineRoutes() {}
 
   /// All parameters are read before the first change, so that a wrong parameter changes nothing.
-  static RouteResponse disk(RouteRequest request, DiskFaults disk) throws RequestException {
+  static RouteResponse disk(RouteRequest request, DiskFaults disk) {
     request.requireParameters(DISK);
-    Map<String, String> query = request.query();
-    Long failSyncAt = number(query, "failSyncAt", SYNCS_MAX);
-    Long slowSyncMillis = number(query, "slowSyncMillis", SLOW_MAX.toMillis());
-    Boolean full = flag(query, "full");
-    boolean heal = Boolean.TRUE.equals(flag(query, "heal"));
+    Long failSyncAt = request.number("failSyncAt", 0, SYNCS_MAX);
+    Long slowSyncMillis = request.number("slowSyncMillis", 0, SLOW_MAX.toMillis());
+    Boolean full = request.flag("full");
+    boolean heal = Boolean.TRUE.equals(request.flag("heal"));
     if (heal) {
       disk.heal();
     }
@@ -59,12 +58,11 @@ final class MachineRoutes {
             .done());
   }
 
-  static RouteResponse clock(RouteRequest request, ShiftedClock clock) throws RequestException {
+  static RouteResponse clock(RouteRequest request, ShiftedClock clock) {
     request.requireParameters(CLOCK);
-    Map<String, String> query = request.query();
-    Long jumpMillis = number(query, "jumpMillis", JUMP_MAX.toMillis());
-    Double rate = rate(query);
-    boolean heal = Boolean.TRUE.equals(flag(query, "heal"));
+    Long jumpMillis = request.number("jumpMillis", 0, JUMP_MAX.toMillis());
+    Double rate = rate(request.query());
+    boolean heal = Boolean.TRUE.equals(request.flag("heal"));
     if (heal) {
       clock.rate(1);
     }
@@ -86,35 +84,7 @@ final class MachineRoutes {
             .done());
   }
 
-  private static @Nullable Long number(Map<String, String> query, String name, long max)
-      throws RequestException {
-    String text = query.get(name);
-    if (text == null) {
-      return null;
-    }
-    try {
-      long number = Long.parseLong(text);
-      if (number >= 0 && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // The message below reports it.
-    }
-    throw RequestException.invalid("'" + name + "' must be a whole number from 0 to " + max);
-  }
-
-  private static @Nullable Boolean flag(Map<String, String> query, String name)
-      throws RequestException {
-    String text = query.get(name);
-    return switch (text) {
-      case null -> null;
-      case "true", "" -> Boolean.TRUE;
-      case "false" -> Boolean.FALSE;
-      default -> throw RequestException.invalid("'" + name + "' must be true or false");
-    };
-  }
-
-  private static @Nullable Double rate(Map<String, String> query) throws RequestException {
+  private static @Nullable Double rate(Map<String, String> query) {
     String text = query.get("rate");
     if (text == null) {
       return null;

@@ -2,7 +2,7 @@ package io.raftctl.server;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
-import io.raftctl.service.PeerAdmin;
+import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.ServedNode;
 import java.util.function.Consumer;
 
@@ -70,7 +70,7 @@ final class MovedHost {
 
   private boolean isAnswered() {
     for (NodeId node : served.members().keySet()) {
-      if (!node.equals(served.id()) && peers.status(node).status() != null) {
+      if (!node.equals(served.id()) && peers.status(node).report() != null) {
         return true;
       }
     }

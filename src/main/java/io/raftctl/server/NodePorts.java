@@ -6,8 +6,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.etcd.Listener;
-import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.server.http.AllowedRoutes;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
@@ -110,11 +108,9 @@ final class NodePorts {
   /// Opens the ports for monitoring, which answer at once.
   void openForMonitoring(ClientServices services) throws StartException {
     for (List<Listener> urls : ports(settings.etcd().monitoring()).values()) {
-      AccessControl allowed = access(urls);
-      Routes routes = new MonitoringRoutes(services.routes(new CallAccess(allowed)));
       HttpPort port =
           open(
-              new AllowedRoutes(routes, allowed, false),
+              services.routes().forMonitoring(access(urls)),
               urls.getFirst().address(),
               "--listen-metrics-urls",
               tls(urls));
@@ -123,8 +119,8 @@ final class NodePorts {
   }
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
-  HttpPort openForOperators(Routes routes) throws StartException {
-    return open(new AllowedRoutes(routes, access, true), settings.http(), "--http", tls(log));
+  HttpPort openForOperators(ClientServices services) throws StartException {
+    return open(services.routes().forOperators(access), settings.http(), "--http", tls(log));
   }
 
   private HttpPort open(Routes routes, Address address, String option, PortTls tls)

@@ -9,23 +9,22 @@ import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.server.fault.MachineFaults;
+import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.server.http.HttpPort;
-import io.raftctl.server.http.HttpRoutes;
 import io.raftctl.server.http.LivePage;
 import io.raftctl.server.live.EventClock;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.server.live.LocalEvents;
-import io.raftctl.server.packets.PacketFilter;
-import io.raftctl.server.packets.PacketFilterException;
 import io.raftctl.service.FaultControl;
 import io.raftctl.service.Limits;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.service.MembersWatch;
 import io.raftctl.service.NodeGate;
-import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
 import io.raftctl.service.budget.Budget;
+import io.raftctl.service.fault.MachineFaults;
+import io.raftctl.service.packets.PacketFilter;
+import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
@@ -248,29 +247,23 @@ public final class NodeServer implements AutoCloseable {
       MessageCounts traffic,
       PeerService peerService)
       throws StartException {
-    HttpRoutes routes = new HttpRoutes(served, admin, page);
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log);
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
     NodeMetrics metrics = new NodeMetrics(served, traffic, certificates, budget);
     NodeTls tls = settings.tls();
+    String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
+    NodeServices layer =
+        new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io);
+    taken.push(layer::close);
     ClientServices services =
-        new ClientServices(
-            settings.etcd(),
-            tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http",
-            new MetricsRoute(metrics, routes),
-            served,
-            admin,
-            peerService,
-            knownMembers::introduced,
-            io);
-    taken.push(services::close);
+        new ClientServices(layer, new RouteTable(served, layer, page, metrics), peerService);
     NodePorts ports = new NodePorts(settings, gate, io, budget, log, taken::push);
     listening = ports.openForNodes(services, knownMembers::refusedConnection);
     knownMembers.listening(listening);
     attributes = settings.etcd().attributesAt(ports.openForClients(services));
     ports.openForMonitoring(services);
-    HttpPort operators = ports.openForOperators(new OperatorRoutes(served, metrics, routes, page));
+    HttpPort operators = ports.openForOperators(services);
     http = http.withPort(operators.port());
     return operators;
   }

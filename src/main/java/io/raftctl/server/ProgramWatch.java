@@ -2,7 +2,7 @@ package io.raftctl.server;
 
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
-import io.raftctl.service.PeerAdmin;
+import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;

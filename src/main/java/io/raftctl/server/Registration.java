@@ -6,7 +6,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.service.PeerAdmin;
+import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
@@ -153,7 +153,9 @@ final class Registration implements AutoCloseable {
               complain(status, address, problem);
             } else {
               expelled.accept(
-                  problem.code() == ErrorCode.INVALID ? problem.line() : problem.message());
+                  problem.code() == ErrorCode.INVALID
+                      ? problem.problem().line()
+                      : problem.message());
               return;
             }
           }

@@ -31,11 +31,13 @@ public final class AccessControl {
     this.log = log;
   }
 
-  /// Long requests are checked again while they run, because a token may be revoked meanwhile.
-  ///
-  /// @return the client's permissions, which include the needed role
-  /// @throws RequestException if the client may not, or may no longer, send this request
-  public Permissions check(Credentials client, ClientRole needed) throws RequestException {
+  /// @return the client, whose permissions include the needed role
+  /// @throws RequestException if the client may not send this request
+  public Caller admit(Credentials client, ClientRole needed, Entrance entrance) {
+    return new Caller(entrance, check(client, needed), () -> check(client, needed));
+  }
+
+  public Permissions check(Credentials client, ClientRole needed) {
     Permissions permissions = permissions(client);
     if (!permissions.allow(needed)) {
       throw new RequestException(
@@ -78,7 +80,7 @@ public final class AccessControl {
         && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));
   }
 
-  private Permissions permissions(Credentials client) throws RequestException {
+  private Permissions permissions(Credentials client) {
     String token = client.token();
     if (token == null) {
       return withoutToken(client);
@@ -93,7 +95,7 @@ public final class AccessControl {
     }
   }
 
-  private Permissions withoutToken(Credentials client) throws RequestException {
+  private Permissions withoutToken(Credentials client) {
     if (!isRequired) {
       return Permissions.ALL;
     }
@@ -107,7 +109,7 @@ public final class AccessControl {
     return certificate.permissions();
   }
 
-  private Permissions ofToken(String token, boolean isPrivate) throws RequestException {
+  private Permissions ofToken(String token, boolean isPrivate) {
     if (!isPrivate) {
       throw new RequestException(
           ErrorCode.DENIED,

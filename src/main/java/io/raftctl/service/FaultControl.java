@@ -1,10 +1,11 @@
 package io.raftctl.service;
 
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.fault.MachineFaults;
-import io.raftctl.server.packets.PacketFilter;
-import io.raftctl.server.packets.PacketFilterException;
+import io.raftctl.service.fault.MachineFaults;
+import io.raftctl.service.packets.PacketFilter;
+import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -51,7 +52,7 @@ public final class FaultControl {
   }
 
   /// The faults of this node's disk and clock.
-  public MachineFaults machine() throws RequestException {
+  public MachineFaults machine() {
     requireAllowed();
     if (machine == null) {
       throw new RequestException(
@@ -76,13 +77,11 @@ public final class FaultControl {
     return packets != null && faults.blocked();
   }
 
-  /// The peers whose packets still pass although this node is blocked.
-  public List<NodeId> undropped() {
-    return packets == null ? List.of() : packets.unfiltered();
-  }
-
-  public List<Link> links() {
-    return faults.links();
+  public BlockedLinks blockedLinks() {
+    return new BlockedLinks(
+        faults.blocked(),
+        faults.links().stream().map(Link::toString).toList(),
+        packets == null ? List.of() : ServedNode.texts(packets.unfiltered()));
   }
 
   /// The number of messages that were dropped since the start because their link was cut.
@@ -91,7 +90,7 @@ public final class FaultControl {
   }
 
   /// Refuses requests if the node was started without `--faults`.
-  public void requireAllowed() throws RequestException {
+  public void requireAllowed() {
     if (!allowed) {
       throw new RequestException(
           ErrorCode.DENIED,
@@ -100,46 +99,43 @@ public final class FaultControl {
     }
   }
 
-  /// Cuts every link of this node. May wait for the program that changes the packet filter.
-  public synchronized void block() throws RequestException {
+  /// Cuts or heals links. It may wait for the program that changes the packet filter. If that
+  /// program fails, the links stay as they are.
+  ///
+  /// @param link one direction, or null for all links of this node
+  public synchronized BlockedLinks change(@Nullable Link link, boolean cuts) {
     requireAllowed();
-    if (packets != null) {
-      try {
+    if (link != null) {
+      requireOurs(link);
+      if (cuts) {
+        faults.block(link);
+      } else {
+        faults.unblock(link);
+      }
+    } else if (cuts) {
+      filterPackets(true);
+      faults.block();
+    } else {
+      filterPackets(false);
+      faults.unblock();
+    }
+    return blockedLinks();
+  }
+
+  private void filterPackets(boolean drops) {
+    try {
+      if (packets != null && drops) {
         packets.block();
-      } catch (PacketFilterException e) {
-        throw refused(e);
-      }
-    }
-    faults.block();
-  }
-
-  /// Heals all links of this node. May wait as [#block()] does. If it fails, the node stays
-  /// blocked.
-  public synchronized void unblock() throws RequestException {
-    requireAllowed();
-    if (packets != null) {
-      try {
+      } else if (packets != null) {
         packets.unblock();
-      } catch (PacketFilterException e) {
-        throw refused(e);
       }
+    } catch (PacketFilterException e) {
+      ErrorCode code = e.denied() ? ErrorCode.DENIED : ErrorCode.UNAVAILABLE;
+      throw new RequestException(code, String.valueOf(e.getMessage()), e.hint());
     }
-    faults.unblock();
   }
 
-  public void block(Link link) throws RequestException {
-    requireAllowed();
-    requireOurs(link);
-    faults.block(link);
-  }
-
-  public void unblock(Link link) throws RequestException {
-    requireAllowed();
-    requireOurs(link);
-    faults.unblock(link);
-  }
-
-  private void requireOurs(Link link) throws RequestException {
+  private void requireOurs(Link link) {
     for (NodeId end : List.of(link.from(), link.to())) {
       if (!members.contains(end)) {
         throw RequestException.noNode(end.value(), members);
@@ -148,10 +144,5 @@ public final class FaultControl {
     if (!link.touches(self)) {
       throw RequestException.invalid("node " + self + " is not an end of the link " + link);
     }
-  }
-
-  private static RequestException refused(PacketFilterException e) {
-    ErrorCode code = e.denied() ? ErrorCode.DENIED : ErrorCode.UNAVAILABLE;
-    return new RequestException(code, String.valueOf(e.getMessage()), e.hint());
   }
 }

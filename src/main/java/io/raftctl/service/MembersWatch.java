@@ -14,7 +14,7 @@ public final class MembersWatch {
   ///
   /// @param over the condition, tested at first and after each change; must not block
   /// @param deadline by `System.nanoTime`
-  synchronized void await(BooleanSupplier over, long deadline) throws InterruptedException {
+  public synchronized void await(BooleanSupplier over, long deadline) throws InterruptedException {
     while (!over.getAsBoolean() && deadline - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
     }

@@ -1,61 +1,69 @@
 package io.raftctl.service;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
-import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
-import io.raftctl.transport.grpc.NodeRefusal;
+import io.raftctl.statemachine.session.RequestState;
+import io.raftctl.store.keyspace.StoreException;
 import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The error with which a request is answered: what happened and what to do next, in one line each.
-public final class RequestException extends Exception {
+/// The problem with which a request is answered. It is an answer, so it has no stack trace.
+public final class RequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
-
   private static final int MESSAGE_CHARS_MAX = 1000;
+  static final String HINT_OF_INVALID = "docs/use/http.md lists the requests and their fields";
 
-  private final ErrorCode code;
-  private final String hint;
-  private final transient @Nullable RequestId requestId;
-  private final transient @Nullable NodeId leader;
-  private final transient @Nullable Address leaderAddress;
+  private final transient Problem problem;
+  private final @Nullable Refusal refusal;
+  private final String reason;
 
   public RequestException(ErrorCode code, String message, String hint) {
-    this(code, message, hint, null, null, null);
+    this(new Problem(code, oneLine(message), hint));
   }
 
-  private RequestException(
-      ErrorCode code,
-      String message,
-      String hint,
-      @Nullable RequestId requestId,
-      @Nullable NodeId leader,
-      @Nullable Address leaderAddress) {
-    super(line(message), null, false, false); // This is an answer, so a stack trace is of no use.
-    this.code = code;
-    this.hint = hint;
-    this.requestId = requestId;
-    this.leader = leader;
-    this.leaderAddress = leaderAddress;
+  public RequestException(Problem problem) {
+    this(problem, null, "");
   }
 
-  public static RequestException invalid(String message) {
-    return new RequestException(
-        ErrorCode.INVALID, message, "docs/use/http.md lists the requests and their fields");
+  RequestException(Problem problem, @Nullable Refusal refusal, String reason) {
+    super(problem.message(), null, false, false);
+    this.problem = problem;
+    this.refusal = refusal;
+    this.reason = reason;
   }
 
   /// Shortens a message and replaces control characters. A message may quote a client, and is sent
   /// in one line or in a header of gRPC.
-  private static String line(String message) {
+  private static String oneLine(String message) {
     String front =
         message.length() <= MESSAGE_CHARS_MAX
             ? message
             : message.substring(0, MESSAGE_CHARS_MAX) + "...";
     return front.replaceAll("\\p{Cntrl}", "?");
+  }
+
+  public static RequestException invalid(String message) {
+    return new RequestException(ErrorCode.INVALID, message, HINT_OF_INVALID);
+  }
+
+  /// Makes a value from a client's text.
+  ///
+  /// @param parser throws an IllegalArgumentException, whose message the client then gets
+  public static <T> T parse(Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()));
+    }
   }
 
   /// A request that a browser may have sent for a page of another web site.
@@ -74,14 +82,6 @@ public final class RequestException extends Exception {
         "try again, or ask another node");
   }
 
-  /// The answer to a request on which the node itself has failed.
-  public static RequestException failed(RuntimeException cause) {
-    return new RequestException(
-        ErrorCode.FAILED,
-        "the node could not answer: " + cause,
-        "its standard error has the details");
-  }
-
   /// @param known the existing nodes
   public static RequestException noNode(String id, Collection<NodeId> known) {
     return new RequestException(
@@ -89,7 +89,7 @@ public final class RequestException extends Exception {
   }
 
   /// The nodes in a sentence: `1, 2, 3`.
-  static String list(Collection<NodeId> nodes) {
+  public static String list(Collection<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
   }
 
@@ -99,93 +99,101 @@ public final class RequestException extends Exception {
         ErrorCode.NOT_FOUND, "there is no route " + route, "docs/use/http.md lists the routes");
   }
 
-  public static RequestException tooLarge() {
-    return new RequestException(
-        ErrorCode.TOO_LARGE,
-        "the command is larger than " + CommandSize.BYTES_MAX + " bytes (1 MiB)",
-        "split it into smaller commands");
-  }
-
   /// @param leader null if this node knows no leader
-  /// @param address null if it is unknown, as on a joining node whose log does not have it yet
-  public static RequestException notLeader(@Nullable NodeId leader, @Nullable Address address) {
+  /// @param members the known addresses. A joining node may lack that of the leader
+  public static RequestException notLeader(@Nullable NodeId leader, Map<NodeId, Address> members) {
+    Address address = leader == null ? null : members.get(leader);
     String message = leader == null ? "this node knows no leader" : "node " + leader + " leads";
     String hint = address == null ? "try again, or ask another node" : "ask " + address;
-    return new RequestException(ErrorCode.NOT_LEADER, message, hint, null, leader, address);
+    String id = leader == null ? null : leader.value();
+    return new RequestException(
+        new Problem(ErrorCode.NOT_LEADER, message, hint, null, id, address));
   }
 
+  /// The problem of a request that the node has not done.
+  ///
+  /// @param members the known addresses
+  public static RequestException of(Answer outcome, Map<NodeId, Address> members) {
+    return switch (outcome) {
+      case Answer.NotLeader(NodeId leader) -> notLeader(leader, members);
+      case Answer.Unavailable(String why, _) ->
+          new RequestException(ErrorCode.UNAVAILABLE, why, "nothing was changed; try again");
+      case Answer.Denied(String why, String hint) ->
+          new RequestException(ErrorCode.DENIED, why, hint);
+      case Answer.Indeterminate(String why) ->
+          new RequestException(
+              ErrorCode.INDETERMINATE,
+              why,
+              "send it again with the same request id, or run 'raftctl outcome'");
+      case Answer.Known(_, RequestState.Cancelled _) ->
+          new RequestException(
+              ErrorCode.CANCELLED,
+              "the request was cancelled and will never be applied",
+              "submit the command as a new request if you still want it");
+      case Answer.Known(_, RequestState.Forgotten _) ->
+          new RequestException(
+              ErrorCode.EXPIRED,
+              "the session of the request has expired; this attempt was not applied, but an earlier"
+                  + " one may have been",
+              "if this was the first attempt, submit it again in a new session");
+      case Answer.Known _, Answer.Done _ -> throw new AssertionError("not a failure: " + outcome);
+    };
+  }
+
+  /// The problem in the failure of a task or a future. Any other exception is a fault of this node,
+  /// and is printed to its standard error.
+  public static RequestException of(Throwable failure) {
+    Throwable cause = unwrap(failure);
+    return switch (cause) {
+      case RequestException problem -> problem;
+      case StoreException refusal -> Refusal.of(refusal).exception();
+      case CancellationException _, InterruptedException _ ->
+          new RequestException(ErrorCode.CANCELLED, "the request was cancelled", "");
+      default -> {
+        cause.printStackTrace();
+        yield new RequestException(
+            ErrorCode.FAILED,
+            "the node could not answer: " + cause,
+            "its standard error has the details");
+      }
+    };
+  }
+
+  /// The exception that a future has wrapped.
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
+  }
+
+  /// The same problem with this request id.
   public RequestException about(RequestId id) {
-    return new RequestException(code, message(), hint, id, leader, leaderAddress);
+    return new RequestException(problem.about(id), refusal, reason);
+  }
+
+  public Problem problem() {
+    return problem;
   }
 
   public ErrorCode code() {
-    return code;
+    return problem.code();
   }
 
   public String message() {
-    return String.valueOf(getMessage());
+    return problem.message();
   }
 
   /// The advice for the user, or an empty text.
   public String hint() {
-    return hint;
+    return problem.hint();
   }
 
-  /// The request's id, or null.
-  public @Nullable RequestId requestId() {
-    return requestId;
+  /// The refusal that clients of etcd know for this problem; null if there is none.
+  public @Nullable Refusal refusal() {
+    return refusal;
   }
 
-  /// The leader, or null.
-  public @Nullable NodeId leader() {
-    return leader;
-  }
-
-  /// The address of the leader, or null.
-  public @Nullable Address leaderAddress() {
-    return leaderAddress;
-  }
-
-  /// The status of the answer in HTTP.
-  public int httpStatus() {
-    return status().http;
-  }
-
-  /// The statuses that stand for the code in HTTP and gRPC.
-  private record WireStatus(int http, Status.Code grpc) {}
-
-  private WireStatus status() {
-    return switch (code) {
-      case INVALID, USAGE -> new WireStatus(400, Status.Code.INVALID_ARGUMENT);
-      case DENIED -> new WireStatus(403, Status.Code.PERMISSION_DENIED);
-      case NOT_FOUND -> new WireStatus(404, Status.Code.NOT_FOUND);
-      case CANCELLED, NEGATIVE -> new WireStatus(409, Status.Code.ABORTED);
-      case EXPIRED -> new WireStatus(410, Status.Code.OUT_OF_RANGE);
-      case TOO_LARGE -> new WireStatus(413, Status.Code.RESOURCE_EXHAUSTED);
-      case NOT_LEADER -> new WireStatus(421, Status.Code.FAILED_PRECONDITION);
-      case UNAVAILABLE -> new WireStatus(503, Status.Code.UNAVAILABLE);
-      case INDETERMINATE -> new WireStatus(504, Status.Code.UNKNOWN);
-      case FAILED -> new WireStatus(500, Status.Code.INTERNAL);
-    };
-  }
-
-  /// The message and, after a semicolon, the hint.
-  public String line() {
-    return hint.isEmpty() ? message() : message() + "; " + hint;
-  }
-
-  /// The same answer for gRPC.
-  public StatusRuntimeException toException() {
-    Status status = status().grpc.toStatus().withDescription(line());
-    return NodeRefusal.refusal(status, code.text());
-  }
-
-  /// Reads an answer that another node made by [#toException]. The hint follows the last semicolon.
-  static RequestException of(StatusRuntimeException refusal) {
-    String description = String.valueOf(refusal.getStatus().getDescription());
-    int end = description.lastIndexOf("; ");
-    String message = end < 0 ? description : description.substring(0, end);
-    String hint = end < 0 ? "" : description.substring(end + 2);
-    return new RequestException(ErrorCode.of(NodeRefusal.code(refusal)), message, hint);
+  /// The text of [#refusal], perhaps with more information after a colon.
+  public String reason() {
+    return reason;
   }
 }

@@ -1,16 +1,22 @@
-/// The node as all protocols see it.
+/// The decisions about a client's request, made once for all entrances: who may send it, how large
+/// it may be, whether there is room, where the leader is, and what may be repeated.
 ///
 /// ```
-///   server.http --+                  +--> NodeGate --> the node
-///                 +--> ServedNode ---+
-///   server.grpc --+        |         +--> FaultControl --> LinkFaults, PacketFilter
-///                          |
-///                     ClusterStatus <-- PeerAdmin <-- the other nodes
+///   /v1   stream   Rpc          /kv   /v3   etcd's gRPC   relay         server: decode, encode
+///      \    |     /                \    |      |         /
+///       |   |    |                  store.StoreService --> LeaderForwarder --> the leader's service
+///       v   v    v                      |
+///      CommandService <-----------------+          both ask Admission
+///           |
+///          Node
 /// ```
 ///
-/// Read [ServedNode] first, then [RequestException], the type of all errors that clients get.
-/// [ClusterStatus] is the status of the whole cluster. [MembersWatch] wakes threads that wait for
-/// the end of a change of the members. [AccessControl] decides which client may send which request.
+/// Read [Admission] first, then [CommandService]. [AccessControl] makes a [Caller] from a client's
+/// credentials. [Entrance] lists the differences between the entrances. Each failure is a
+/// [RequestException].
+///
+/// The packages below `service` import no type of gRPC, Netty, protobuf or JSON. This package and
+/// `service.store` get their time and threads from [Background], so the simulator runs them too.
 @NullMarked
 package io.raftctl.service;
 

@@ -2,12 +2,12 @@ package io.raftctl.simulation;
 
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.node.store.Background;
-import io.raftctl.node.store.ChangeNotifier;
-import io.raftctl.node.store.LeaseExpiry;
-import io.raftctl.node.store.LeaseRenewal;
-import io.raftctl.node.store.LeaseTimes;
-import io.raftctl.node.store.NodeStore;
+import io.raftctl.service.Background;
+import io.raftctl.service.store.ChangeNotifier;
+import io.raftctl.service.store.LeaseExpiry;
+import io.raftctl.service.store.LeaseRenewal;
+import io.raftctl.service.store.LeaseTimes;
+import io.raftctl.service.store.NodeStore;
 import io.raftctl.simulation.config.NodeConfig;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;

@@ -1,7 +1,7 @@
 package io.raftctl.simulation;
 
-import io.raftctl.node.store.KeyWatch;
-import io.raftctl.node.store.WatchOptions;
+import io.raftctl.service.store.KeyWatch;
+import io.raftctl.service.store.WatchOptions;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.StoreHistory;
 import io.raftctl.store.keyspace.KeyRange;

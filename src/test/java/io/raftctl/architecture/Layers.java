@@ -29,7 +29,7 @@ final class Layers {
     DIRECT.put("junit", List.of());
     DIRECT.put(
         "node", List.of("storage", "transport", "statemachine", "statemachine.session", "store"));
-    DIRECT.put("service", List.of("node", "transport.grpc", "statemachine.exec", "server"));
+    DIRECT.put("service", List.of("node", "statemachine.exec"));
     DIRECT.put(
         "server",
         List.of("service", "transport.grpc", "statemachine.exec", "events", "page", "proto"));
@@ -43,11 +43,11 @@ final class Layers {
     DIRECT.put("cluster", List.of("client", "process"));
     DIRECT.put("benchmark", List.of("cluster"));
     DIRECT.put("script", List.of("cluster", "store"));
-    DIRECT.put("repl", List.of("cluster"));
-    DIRECT.put("scenario", List.of("repl", "simulation"));
+    DIRECT.put("repl", List.of("script"));
+    DIRECT.put("scenario", List.of("script", "simulation"));
     DIRECT.put("torture", List.of("cluster", "client.store", "linearizability"));
     // Only the main class, which is outside of all layers, imports the command line.
-    DIRECT.put("cli", List.of("server", "scenario", "benchmark", "torture", "page"));
+    DIRECT.put("cli", List.of("server", "repl", "scenario", "benchmark", "torture", "page"));
   }
 
   private Layers() {}

@@ -13,8 +13,8 @@ import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.NodeProcess.State;
 import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
+import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.JsonRequest;
-import io.raftctl.server.http.JsonText;
 import io.raftctl.server.http.LivePage;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
@@ -100,7 +100,7 @@ final class PageServer implements Routes, AutoCloseable {
 
   @Override
   public RouteResponse refusal(Refusal refusal) {
-    return JsonText.refusal(refusal);
+    return HttpProblems.json(HttpProblems.of(refusal));
   }
 
   private RouteResponse answer(RouteRequest request) {
@@ -117,12 +117,12 @@ final class PageServer implements Routes, AutoCloseable {
         default -> throw RequestException.noRoute(request.route());
       };
     } catch (RequestException problem) {
-      return JsonText.problem(problem);
+      return HttpProblems.json(problem);
     } catch (ClusterException e) {
-      return JsonText.problem(
+      return HttpProblems.json(
           new RequestException(e.problem().code(), e.problem().message(), e.problem().hint()));
     } catch (RuntimeException e) {
-      return JsonText.problem(
+      return HttpProblems.json(
           new RequestException(ErrorCode.FAILED, "internal error: " + e, "please report it"));
     }
   }

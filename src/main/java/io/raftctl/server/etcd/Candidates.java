@@ -3,183 +3,191 @@ package io.raftctl.server.etcd;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
-import io.raftctl.proto.etcd.Compare;
-import io.raftctl.proto.etcd.Compare.CompareTarget;
-import io.raftctl.proto.etcd.DeleteRangeRequest;
-import io.raftctl.proto.etcd.KeyValue;
-import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeRequest.SortOrder;
-import io.raftctl.proto.etcd.RangeRequest.SortTarget;
-import io.raftctl.proto.etcd.RangeResponse;
-import io.raftctl.proto.etcd.RequestOp;
-import io.raftctl.proto.etcd.ResponseHeader;
-import io.raftctl.proto.etcd.TxnRequest;
-import io.raftctl.proto.etcd.TxnResponse;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
+import io.raftctl.service.store.KeyEventReader;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The clients that want the same lock, or to win the same election.
+/// The clients that want the same lock, or to win the same election, as one of them sees them. The
+/// methods wait for the store.
 ///
-/// Each has a key `NAME/LEASE`, which is deleted when its lease ends. The oldest key wins. The
-/// client libraries of etcd create the same keys, so their clients compete with the clients of
-/// these services.
+/// Each client has a key `NAME/LEASE`, which is deleted when its lease ends. The oldest key wins.
+/// The client libraries of etcd create the same keys, so their clients compete with these.
 final class Candidates {
   /// The time to live of a lease that is created for a client without one, as in etcd.
   private static final long TTL_SECONDS = 60;
 
-  private final LocalClient local;
-  private final ByteString prefix;
+  private final StoreService store;
+  private final Caller caller;
+  private final KeyRange keys;
 
   /// @param name the name of the lock or election
-  Candidates(LocalClient local, ByteString name) {
-    this.local = local;
-    this.prefix = name.concat(ByteString.copyFromUtf8("/"));
-  }
-
-  /// Answers a call with several steps. As in etcd, an error of a step loses its code.
-  static <A> void answer(StreamObserver<A> client, LocalClient.Steps steps) {
-    LocalClient.answer(
-        client,
-        () -> {
-          try {
-            steps.run();
-          } catch (StatusRuntimeException e) {
-            String text = e.getStatus().getDescription();
-            throw Status.UNKNOWN.withDescription(text).asRuntimeException();
-          }
-        });
+  Candidates(StoreService store, Caller caller, ByteString name) {
+    this.store = store;
+    this.caller = caller.withWriteId(null); // A call may consist of several writes.
+    this.keys = KeyRange.prefix(StoreRequests.bytes(name).with('/'));
   }
 
   /// The key of a client.
   ///
   /// @param revision the revision that created the key
-  record Candidate(ByteString key, long revision, long lease) {
-    /// The condition that the key was created by [#revision]. With revision 0, it is the condition
-    /// that the key does not exist.
-    private Compare hasRevision() {
-      return Compare.newBuilder()
-          .setKey(key)
-          .setTarget(CompareTarget.CREATE)
-          .setCreateRevision(revision)
-          .build();
+  record Candidate(Bytes key, long revision, long lease) {
+    /// A transaction that runs the operation if the key was created by [#revision]. With revision
+    /// 0, the condition is that the key does not exist.
+    private Request.Txn ifUnchanged(Request.Operation then, Request.Operation... otherwise) {
+      Request.Compare created =
+          new Request.Compare(
+              KeyRange.key(key),
+              Request.Target.CREATE_REVISION,
+              Request.Relation.EQUAL,
+              revision,
+              Bytes.EMPTY);
+      return new Request.Txn(List.of(created), List.of(then), List.of(otherwise));
+    }
+
+    private Request.Put put(Bytes value) {
+      return new Request.Put(key, value, lease, false, false, false);
+    }
+
+    private Request.Txn leaving() {
+      return ifUnchanged(new Request.DeleteRange(KeyRange.key(key), false));
     }
   }
 
-  /// @param header the header of the reply that created or found the key
-  /// @param value the value of the key
-  record Entry(Candidate candidate, ResponseHeader header, ByteString value) {}
+  /// @param revision the revision at which the key was created or found
+  record Entry(Candidate candidate, long revision, Bytes value) {}
+
+  <R extends Result> R execute(Request request, Class<R> type) throws InterruptedException {
+    return Blocking.await(store.execute(caller, request, type));
+  }
 
   /// Creates the key of a client, unless it exists.
   ///
   /// @param lease the lease of the client; 0 for a new one, which ends after a minute
-  Entry enter(long lease, ByteString value) throws InterruptedException {
-    long used = lease == 0 ? local.grantLease(TTL_SECONDS) : lease;
+  Entry enter(long lease, Bytes value) throws InterruptedException {
+    long used =
+        lease == 0
+            ? execute(new Request.LeaseGrant(0, TTL_SECONDS), Result.LeaseGrant.class).id()
+            : lease;
     // As in etcd, a negative id has a minus sign.
-    ByteString key = prefix.concat(ByteString.copyFromUtf8(Long.toString(used, 16)));
-    TxnResponse reply =
-        local.txn(
-            TxnRequest.newBuilder()
-                .addCompare(new Candidate(key, 0, used).hasRevision())
-                .addSuccess(put(key, value, used))
-                .addFailure(
-                    RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)))
-                .build());
-    if (reply.getSucceeded()) {
-      long revision = reply.getHeader().getRevision();
-      return new Entry(new Candidate(key, revision, used), reply.getHeader(), value);
+    ByteString id = ByteString.copyFromUtf8(Long.toString(used, 16));
+    Bytes key = StoreRequests.bytes(StoreReplies.bytes(keys.start()).concat(id));
+    Candidate absent = new Candidate(key, 0, used);
+    Request.Txn enter = absent.ifUnchanged(absent.put(value), Request.Range.of(KeyRange.key(key)));
+    Result.Txn done = execute(enter, Result.Txn.class);
+    if (done.succeeded()) {
+      return new Entry(new Candidate(key, done.revision(), used), done.revision(), value);
     }
-    KeyValue known = reply.getResponses(0).getResponseRange().getKvs(0);
+    KeyValue known = pairs(done).getFirst();
     return new Entry(
-        new Candidate(key, known.getCreateRevision(), used), reply.getHeader(), known.getValue());
+        new Candidate(key, known.createRevision(), used), done.revision(), known.value());
   }
 
-  private static RequestOp put(ByteString key, ByteString value, long lease) {
-    return RequestOp.newBuilder()
-        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
-        .build();
+  private static List<KeyValue> pairs(Result.Txn done) {
+    return ((Result.Range) done.results().getFirst()).pairs();
   }
 
   /// Waits until no older key is left. If the wait fails, or if the client has lost its permission
   /// meanwhile, the key of the candidate is deleted.
   ///
   /// @param expired the error if the key of the candidate is gone, as after the end of its lease
-  /// @return the header of a revision at which the candidate had the oldest key
-  ResponseHeader awaitVictory(Candidate candidate, String expired) throws InterruptedException {
-    RangeRequest lastOlder =
-        oldestFirst()
-            .setSortOrder(SortOrder.DESCEND)
-            .setMaxCreateRevision(candidate.revision() - 1)
-            .build();
-    // One read shows both the older keys and the own one.
-    TxnRequest look =
-        TxnRequest.newBuilder()
-            .addCompare(candidate.hasRevision())
-            .addSuccess(RequestOp.newBuilder().setRequestRange(lastOlder))
-            .build();
+  /// @return a revision at which the candidate had the oldest key
+  long awaitVictory(Candidate candidate, String expired) throws InterruptedException {
+    // One read shows both the own key and the newest of the older ones.
+    Request.Txn read =
+        candidate.ifUnchanged(first(Request.Direction.DESCENDING, candidate.revision() - 1));
     try {
       while (true) {
-        TxnResponse found = local.txn(look);
-        if (!found.getSucceeded()) {
-          throw Status.UNKNOWN.withDescription(expired).asRuntimeException();
+        Result.Txn found = execute(read, Result.Txn.class);
+        if (!found.succeeded()) {
+          throw error(expired);
         }
-        RangeResponse older = found.getResponses(0).getResponseRange();
-        if (older.getKvsCount() == 0) {
-          return found.getHeader();
+        if (pairs(found).isEmpty()) {
+          return found.revision();
         }
-        awaitDeletion(older.getKvs(0).getKey(), found.getHeader().getRevision() + 1);
+        reportValues(pairs(found).getFirst().key(), found.revision(), _ -> {});
       }
-    } catch (InterruptedException | StatusRuntimeException e) {
-      LocalClient.runAfterCall(() -> local.txn(leaving(candidate)));
+    } catch (InterruptedException | RuntimeException e) {
+      // If the deletion fails, the key ends with its lease.
+      Caller unhurried = caller.withTimeout(Caller.NODE.timeout());
+      var _ = store.execute(unhurried, candidate.leaving(), Result.Txn.class);
       throw e;
     }
   }
 
-  private void awaitDeletion(ByteString key, long from) throws InterruptedException {
-    try (KeyEventReader events = local.events(key, ByteString.EMPTY, from)) {
-      while (events.next().stream().noneMatch(event -> event.pair().isDeletion())) {
-        // The key has a new value.
-      }
+  /// The oldest key, if there is one.
+  Result.Range oldest() throws InterruptedException {
+    return execute(first(Request.Direction.ASCENDING, 0), Result.Range.class);
+  }
+
+  /// @param createdMax the last revision that may have created the key; 0 for any
+  private Request.Range first(Request.Direction direction, long createdMax) {
+    Request.Sort byAge = new Request.Sort(Request.Target.CREATE_REVISION, direction);
+    Request.Bounds created = new Request.Bounds(0, createdMax);
+    return new Request.Range(keys, 0, 1, byAge, false, false, Request.Bounds.NONE, created);
+  }
+
+  /// Waits until a key has changed after a revision, or may have.
+  void awaitChange(long revision) throws InterruptedException {
+    try (KeyEventReader events = store.watches().reader(keys, revision + 1)) {
+      var _ = events.next();
     } catch (StoreException compacted) {
-      // The caller looks again.
+      // The caller reads the keys again.
     }
   }
 
-  /// A request for the oldest key.
-  RangeRequest.Builder oldestFirst() {
-    return RangeRequest.newBuilder()
-        .setKey(prefix)
-        .setRangeEnd(prefixEnd())
-        .setSortTarget(SortTarget.CREATE)
-        .setSortOrder(SortOrder.ASCEND)
-        .setLimit(1);
+  /// Takes the new values of a key.
+  interface Values {
+    void accept(KeyValue pair) throws InterruptedException;
   }
 
-  ByteString prefix() {
-    return prefix;
+  /// Reports the values of a key after a revision, until the key is deleted, or may be.
+  void reportValues(Bytes key, long revision, Values values) throws InterruptedException {
+    try (KeyEventReader events = store.watches().reader(KeyRange.key(key), revision + 1)) {
+      while (true) {
+        for (KeyChange event : events.next()) {
+          if (event.pair().isDeletion()) {
+            return;
+          }
+          values.accept(event.pair());
+        }
+      }
+    } catch (StoreException compacted) {
+      // The caller reads the keys again.
+    }
   }
 
-  /// The end of the range of all keys with the prefix. The prefix ends with `/`, and `0` is the
-  /// character after it.
-  ByteString prefixEnd() {
-    return prefix.substring(0, prefix.size() - 1).concat(ByteString.copyFromUtf8("0"));
+  /// Sets the value of a candidate.
+  ///
+  /// @param gone the error if its key no longer exists
+  /// @return the revision of the change
+  long announce(Candidate candidate, Bytes value, String gone) throws InterruptedException {
+    // The condition for revision 0 would hold for a key that is gone, and create it again.
+    if (candidate.revision() != 0) {
+      Result.Txn done = execute(candidate.ifUnchanged(candidate.put(value)), Result.Txn.class);
+      if (done.succeeded()) {
+        return done.revision();
+      }
+    }
+    throw error(gone);
   }
 
-  /// A transaction that deletes the key of a candidate, if it still exists.
-  static TxnRequest leaving(Candidate candidate) {
-    return TxnRequest.newBuilder()
-        .addCompare(candidate.hasRevision())
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(candidate.key())))
-        .build();
+  /// Deletes the key of a candidate if it still exists, and returns the newest revision.
+  long leave(Candidate candidate) throws InterruptedException {
+    return execute(candidate.leaving(), Result.Txn.class).revision();
   }
 
-  /// A transaction that sets the value of a candidate, if its key still exists.
-  static TxnRequest announcing(Candidate candidate, ByteString value) {
-    return TxnRequest.newBuilder()
-        .addCompare(candidate.hasRevision())
-        .addSuccess(put(candidate.key(), value, candidate.lease()))
-        .build();
+  /// As in etcd, the errors of locks and elections have no code.
+  static StatusRuntimeException error(@Nullable String text) {
+    return Status.UNKNOWN.withDescription(text).asRuntimeException();
   }
 }

@@ -1,31 +1,35 @@
 package io.raftctl.server.etcd;
 
+import io.raftctl.node.Node;
+import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.raftctl.server.grpc.CallHeaders;
+import io.raftctl.service.ServedNode;
 
-/// The numbers that stand for names in etcd's protocol. They are hashes, so all nodes compute the
-/// same ones.
-final class EtcdIds {
-  private EtcdIds() {}
+/// The numbers that stand for names in etcd's protocol, and the headers of this node's replies.
+/// Clients compare the ids in the headers to see which node they are connected to.
+public final class EtcdIds {
+  private final Node node;
+  private final long clusterId;
+  private final long memberId;
 
-  static long ofCluster(String name) {
-    return hash("cluster " + name);
+  public EtcdIds(ServedNode served) {
+    this.node = served.node();
+    this.clusterId = CallHeaders.hash("cluster " + served.cluster());
+    this.memberId = ofMember(served.id());
   }
 
   static long ofMember(NodeId node) {
-    return hash("member " + node.value());
+    return CallHeaders.hash("member " + node.value());
   }
 
-  private static long hash(String text) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(digest).getLong();
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java has SHA-256", e);
-    }
+  /// @param revision 0 for replies that do not concern keys
+  ResponseHeader header(long revision) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(clusterId)
+        .setMemberId(memberId)
+        .setRevision(revision)
+        .setRaftTerm(node.status().term())
+        .build();
   }
 }

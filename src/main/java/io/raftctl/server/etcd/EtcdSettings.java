@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.raftctl.api.Address;
 import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;

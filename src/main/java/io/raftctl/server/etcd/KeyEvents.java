@@ -2,15 +2,17 @@ package io.raftctl.server.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.node.store.KeyWatch;
-import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.store.KeyEventReader;
+import io.raftctl.service.store.KeyWatch;
+import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.StoreException;
@@ -26,42 +28,31 @@ import java.util.List;
 /// begins the stream, and reports the progress while the keys are quiet.
 ///
 /// @param from the first revision to report
-record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteResponse.Stream {
+record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteResponse.Stream {
   /// An id is sent after this much time without events, so that a lost reader is noticed.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(15);
 
   /// @param request may name the first revision, or the last one that the reader has
-  static RouteResponse response(LocalClient local, KeyRange keys, RouteRequest request)
-      throws RequestException, InterruptedException {
-    // Asks the leader for its revision, so that the events begin after all writes that have ended.
-    // The request also checks whether the client may read these keys.
-    ByteString start =
-        keys.start().isEmpty()
-            ? ByteString.copyFrom(new byte[1])
-            : ByteString.copyFrom(keys.start().buffer());
-    RangeRequest count =
-        RangeRequest.newBuilder()
-            .setKey(start)
-            .setRangeEnd(ByteString.copyFrom(keys.end().buffer()))
-            .setCountOnly(true)
-            .build();
-    long newest = local.range(count).getHeader().getRevision();
+  static RouteResponse response(
+      StoreService store, KeyRange keys, RouteRequest request, Caller caller)
+      throws InterruptedException {
+    long newest = Blocking.await(store.watches().start(caller, keys));
     String last = request.headers().getOrDefault("Last-Event-ID", "");
     long from =
         last.isEmpty()
             ? number("from", request.query().getOrDefault("from", String.valueOf(newest + 1)))
             : number("Last-Event-ID", last) + 1;
-    long compacted = local.watchableRevision(from);
+    long compacted = store.localKeys().watchableRevision(from);
     if (from < compacted) {
       throw new RequestException(
           ErrorCode.EXPIRED,
           "revisions before %d are compacted".formatted(compacted),
           "read the keys, and watch from now on");
     }
-    return RouteResponse.streamed(200, "text/event-stream", new KeyEvents(local, keys, from));
+    return RouteResponse.streamed(200, "text/event-stream", new KeyEvents(store, keys, from));
   }
 
-  private static long number(String name, String text) throws RequestException {
+  private static long number(String name, String text) {
     if (!text.matches("[0-9]{1,18}")) {
       throw RequestException.invalid("'" + name + "' must be a revision");
     }
@@ -70,9 +61,7 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
 
   @Override
   public void writeTo(OutputStream target) throws IOException {
-    ByteString start = ByteString.copyFrom(keys.start().buffer());
-    ByteString end = ByteString.copyFrom(keys.end().buffer());
-    KeyEventReader reader = local.events(start, end, from);
+    KeyEventReader reader = store.watches().reader(keys, from);
     try (reader) {
       // The reader learns at once that the events have begun, and where it has to continue.
       long sent = Math.max(0, from - 1);
@@ -89,7 +78,7 @@ record KeyEvents(LocalClient local, KeyRange keys, long from) implements RouteRe
       }
     } catch (StoreException compacted) {
       JsonObject oldest = new JsonObject();
-      oldest.put("compactedRevision", local.watchableRevision(reader.position() + 1));
+      oldest.put("compactedRevision", store.localKeys().watchableRevision(reader.position() + 1));
       String event = "event: compacted\ndata: %s\n\n".formatted(JsonWriter.string(oldest));
       target.write(event.getBytes(UTF_8));
     } catch (InterruptedException e) {

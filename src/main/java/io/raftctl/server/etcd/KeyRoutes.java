@@ -1,134 +1,72 @@
 package io.raftctl.server.etcd;
 
-import com.google.protobuf.ByteString;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
-import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.proto.etcd.Compare;
-import io.raftctl.proto.etcd.DeleteRangeRequest;
-import io.raftctl.proto.etcd.DeleteRangeResponse;
-import io.raftctl.proto.etcd.KeyValue;
-import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeResponse;
-import io.raftctl.proto.etcd.RequestOp;
-import io.raftctl.proto.etcd.TxnRequest;
-import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.server.http.JsonText;
+import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.server.http.Routes;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Keys over plain HTTP, for `curl` and for programs without a client of etcd.
 ///
 /// `/kv/KEY` is a key. Its value is the body, and the revision of its last change is the ETag, so a
-/// PUT with `If-Match` is a compare-and-set. All other paths go to the routes of raftctl.
-final class KeyRoutes implements Routes {
-  private static final String PATH = "/kv/";
+/// PUT with `If-Match` is a compare-and-set.
+public record KeyRoutes(StoreService store) {
+  /// A long list is written in pieces of about this size.
+  private static final int PIECE_CHARS = 64 << 10;
 
-  /// The number of keys in one part of a long list. A list of any length thus needs little memory.
-  private static final int PAGE_KEYS = 1000;
-
-  private final LocalClient local;
-  private final ServedNode served;
-  private final CallAccess access;
-  private final Routes others;
-
-  /// @param access gives the client's permissions to the requests that `local` sends
-  /// @param others answers requests for all other routes
-  KeyRoutes(LocalClient local, ServedNode served, CallAccess access, Routes others) {
-    this.local = local;
-    this.served = served;
-    this.access = access;
-    this.others = others;
-  }
-
-  @Override
-  public RouteResponse refusal(Refusal refusal) {
-    return others.refusal(refusal);
-  }
-
-  @Override
-  public void handle(RouteRequest request, Consumer<RouteResponse> done) {
-    if (!request.path().startsWith(PATH)) {
-      others.handle(request, done);
-      return;
-    }
-    Runnable answer =
-        access
-            .contextOf(request.client(), request.permissions(), "etcdserverpb.KV/Range")
-            .wrap(Routes.answering(done, () -> answer(request)));
-    Thread.ofVirtual().name("kv").start(answer);
-  }
-
-  private RouteResponse answer(RouteRequest request) {
-    boolean writes = !request.route().startsWith("GET ");
-    try {
-      if (writes) {
-        served.requireNoForeignPage(request.provenance()::foreign);
-      }
-      ByteString key = ByteString.copyFromUtf8(request.path().substring(PATH.length()));
-      return switch (request.route().substring(0, request.route().indexOf(' '))) {
-        case "GET" -> get(key, request);
-        case "PUT" -> put(key, request);
-        case "DELETE" -> delete(key, request);
-        default -> throw RequestException.noRoute(request.route());
-      };
-    } catch (RequestException problem) {
-      RouteResponse answer = JsonText.problem(problem);
-      boolean isCondition = problem.code() == ErrorCode.NEGATIVE;
-      return isCondition ? new RouteResponse(412, answer.contentType(), answer.body()) : answer;
-    } catch (StatusRuntimeException refusal) {
-      return JsonText.problem(problem(refusal, writes));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return JsonText.problem(
-          new RequestException(ErrorCode.UNAVAILABLE, "the node is stopping", "ask another node"));
-    }
-  }
-
-  private RouteResponse get(ByteString key, RouteRequest request)
-      throws RequestException, InterruptedException {
-    request.requireParameters(List.of("prefix", "watch", "from"));
-    boolean isPrefix = flag(request, "prefix");
-    if (flag(request, "watch")) {
-      Bytes start = StoreRequests.bytes(key);
-      requireKey(key, isPrefix);
-      return KeyEvents.response(
-          local, isPrefix ? KeyRange.prefix(start) : KeyRange.key(start), request);
+  public RouteResponse get(RouteRequest request, Caller caller) throws InterruptedException {
+    Bytes key = key(request);
+    boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
+    requireKey(key, isPrefix);
+    KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.key(key);
+    if (Boolean.TRUE.equals(request.flag("watch"))) {
+      return KeyEvents.response(store, keys, request, caller);
     }
     if (request.query().containsKey("from")) {
       throw RequestException.invalid("'from' needs 'watch'");
     }
+    // The store refuses an empty key, and has none.
+    Request read = Request.Range.of(key.isEmpty() ? KeyRange.from(key.with(0)) : keys);
+    List<KeyValue> found = execute(caller, read, Result.Range.class).pairs();
     if (isPrefix) {
-      return list(key);
+      return RouteResponse.inPieces(
+          200,
+          "application/x-ndjson",
+          4L * PIECE_CHARS + 8L * found.size(),
+          target -> write(found, target));
     }
-    requireKey(key, false);
-    RangeResponse found = local.range(RangeRequest.newBuilder().setKey(key).build());
-    if (found.getKvsCount() == 0) {
+    if (found.isEmpty()) {
       throw absent("PUT creates it");
     }
-    KeyValue pair = found.getKvs(0);
-    String tag = tag(pair.getModRevision());
+    KeyValue pair = found.getFirst();
+    String tag = tag(pair.modRevision());
     String wanted = header(request, "If-Match");
-    if (!wanted.isEmpty() && !names(wanted, pair.getModRevision())) {
-      throw new RequestException(
-          ErrorCode.NEGATIVE, "the condition does not hold", "the ETag of the key is " + tag);
+    if (!wanted.isEmpty() && !names(wanted, pair.modRevision())) {
+      return failedCondition("the condition does not hold", "the ETag of the key is " + tag);
     }
-    boolean isKnown = names(header(request, "If-None-Match"), pair.getModRevision());
+    boolean isKnown = names(header(request, "If-None-Match"), pair.modRevision());
     return new RouteResponse(
             isKnown ? 304 : 200,
             "application/octet-stream",
-            isKnown ? new byte[0] : pair.getValue().toByteArray())
+            isKnown ? new byte[0] : pair.value().shared())
         .with("ETag", tag);
   }
 
@@ -143,128 +81,122 @@ final class KeyRoutes implements Routes {
     return new RequestException(ErrorCode.NOT_FOUND, "there is no such key", hint);
   }
 
-  private static void requireKey(ByteString key, boolean isPrefix) throws RequestException {
+  private static void requireKey(Bytes key, boolean isPrefix) {
     if (key.isEmpty() && !isPrefix) {
       throw RequestException.invalid("the key is missing; the path is /kv/KEY");
     }
   }
 
-  /// Lists the keys with a prefix, with a line for each. All of them are read at one revision.
-  private RouteResponse list(ByteString prefix) throws InterruptedException {
-    KeyRange all = KeyRange.prefix(StoreRequests.bytes(prefix));
-    RangeRequest first =
-        RangeRequest.newBuilder()
-            .setKey(prefix.isEmpty() ? ByteString.copyFrom(new byte[1]) : prefix)
-            .setRangeEnd(ByteString.copyFrom(all.end().buffer()))
-            .setLimit(PAGE_KEYS)
-            .build();
-    return KeyList.response(local, first);
+  private static Bytes key(RouteRequest request) {
+    return Bytes.of(request.path().substring("/kv/".length()));
   }
 
-  private RouteResponse put(ByteString key, RouteRequest request)
-      throws RequestException, InterruptedException {
-    request.requireParameters(List.of("lease"));
+  private <R extends Result> R execute(Caller caller, Request request, Class<R> type)
+      throws InterruptedException {
+    return Blocking.await(store.execute(caller, request, type));
+  }
+
+  /// Writes a JSON object for each key.
+  private static void write(List<KeyValue> pairs, OutputStream target) throws IOException {
+    StringBuilder lines = new StringBuilder();
+    for (KeyValue pair : pairs) {
+      lines.append(JsonWriter.string(KeyJson.of(pair, false))).append('\n');
+      if (lines.length() > PIECE_CHARS) {
+        target.write(lines.toString().getBytes(UTF_8));
+        lines.setLength(0);
+      }
+    }
+    target.write(lines.toString().getBytes(UTF_8));
+  }
+
+  public RouteResponse put(RouteRequest request, Caller caller) throws InterruptedException {
+    Bytes key = key(request);
     requireKey(key, false);
-    PutRequest put =
-        PutRequest.newBuilder()
-            .setKey(key)
-            .setValue(ByteString.copyFrom(request.body()))
-            .setLease(lease(request))
-            .build();
-    TxnResponse done = guarded(key, RequestOp.newBuilder().setRequestPut(put).build(), request);
-    long revision = done.getHeader().getRevision();
-    return json(Map.of("revision", revision)).with("ETag", tag(revision));
+    Request.Put put =
+        new Request.Put(key, Bytes.wrap(request.body()), lease(request), false, false, false);
+    Result done = writeIf(conditions(key, request), put, caller);
+    return done == null
+        ? unchanged()
+        : json(Map.of("revision", done.revision())).with("ETag", tag(done.revision()));
   }
 
-  private RouteResponse delete(ByteString key, RouteRequest request)
-      throws RequestException, InterruptedException {
-    request.requireParameters(List.of("prefix"));
-    boolean isPrefix = flag(request, "prefix");
+  public RouteResponse delete(RouteRequest request, Caller caller) throws InterruptedException {
+    Bytes key = key(request);
+    boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
     if (key.isEmpty()) {
       throw RequestException.invalid("the key or prefix is missing; the path is /kv/KEY");
     }
-    DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(key);
-    if (isPrefix) {
-      KeyRange all = KeyRange.prefix(StoreRequests.bytes(key));
-      delete.setRangeEnd(ByteString.copyFrom(all.end().buffer()));
-    }
-    DeleteRangeResponse done = delete(delete.build(), request, isPrefix);
-    if (done.getDeleted() == 0 && !isPrefix) {
-      throw absent("");
-    }
-    return json(Map.of("revision", done.getHeader().getRevision(), "deleted", done.getDeleted()));
-  }
-
-  /// Deletes keys if the conditions of the request hold. Without conditions there is no limit for
-  /// the number of keys.
-  private DeleteRangeResponse delete(
-      DeleteRangeRequest delete, RouteRequest request, boolean isPrefix)
-      throws RequestException, InterruptedException {
-    boolean isConditional =
-        !(condition(request, "If-Match") + condition(request, "If-None-Match")).isEmpty();
-    if (!isConditional) {
-      return local.delete(delete);
-    }
-    if (isPrefix) {
+    List<Request.Compare> conditions = conditions(key, request);
+    if (isPrefix && !conditions.isEmpty()) {
       throw RequestException.invalid("a condition needs a single key; leave out 'prefix'");
     }
-    RequestOp change = RequestOp.newBuilder().setRequestDeleteRange(delete).build();
-    TxnResponse done = guarded(delete.getKey(), change, request);
-    return done.getResponses(0).getResponseDeleteRange().toBuilder()
-        .setHeader(done.getHeader())
-        .build();
+    KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.key(key);
+    Result done = writeIf(conditions, new Request.DeleteRange(keys, false), caller);
+    if (!(done instanceof Result.DeleteRange(long revision, long deleted, _))) {
+      return unchanged();
+    }
+    if (deleted == 0 && !isPrefix) {
+      throw absent("");
+    }
+    return json(Map.of("revision", revision, "deleted", deleted));
   }
 
-  /// Applies a change if the conditions of the request hold.
-  private TxnResponse guarded(ByteString key, RequestOp change, RouteRequest request)
-      throws RequestException, InterruptedException {
-    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(change);
+  /// The result of a change; null if one of the conditions does not hold.
+  private @Nullable Result writeIf(
+      List<Request.Compare> conditions, Request.Operation change, Caller caller)
+      throws InterruptedException {
+    if (conditions.isEmpty()) {
+      return execute(caller, change, Result.class);
+    }
+    Request txn = new Request.Txn(conditions, List.of(change), List.of());
+    Result.Txn done = execute(caller, txn, Result.Txn.class);
+    return done.succeeded() ? done.results().getFirst() : null;
+  }
+
+  private static List<Request.Compare> conditions(Bytes key, RouteRequest request) {
+    List<Request.Compare> conditions = new ArrayList<>();
     String match = condition(request, "If-Match");
     String noMatch = condition(request, "If-None-Match");
     if (match.equals("*")) {
-      txn.addCompare(version(key, Compare.CompareResult.GREATER));
+      conditions.add(compare(key, Request.Target.VERSION, Request.Relation.GREATER, 0));
     } else if (!match.isEmpty()) {
-      txn.addCompare(
-          Compare.newBuilder()
-              .setKey(key)
-              .setTarget(Compare.CompareTarget.MOD)
-              .setModRevision(revision(match)));
+      conditions.add(
+          compare(key, Request.Target.MOD_REVISION, Request.Relation.EQUAL, revision(match)));
     }
     if (noMatch.equals("*")) {
-      txn.addCompare(version(key, Compare.CompareResult.EQUAL));
+      conditions.add(compare(key, Request.Target.VERSION, Request.Relation.EQUAL, 0));
     } else if (!noMatch.isEmpty()) {
       throw RequestException.invalid("If-None-Match must be * for a write");
     }
-    TxnResponse done = local.txn(txn.build());
-    if (!done.getSucceeded()) {
-      throw new RequestException(
-          ErrorCode.NEGATIVE,
-          "the condition does not hold, and nothing was changed",
-          "GET shows the value and its ETag");
-    }
-    return done;
+    return conditions;
   }
 
-  private static Compare version(ByteString key, Compare.CompareResult relation) {
-    return Compare.newBuilder()
-        .setKey(key)
-        .setTarget(Compare.CompareTarget.VERSION)
-        .setResult(relation)
-        .build();
+  private static Request.Compare compare(
+      Bytes key, Request.Target target, Request.Relation relation, long number) {
+    return new Request.Compare(KeyRange.key(key), target, relation, number, Bytes.EMPTY);
+  }
+
+  private static RouteResponse unchanged() {
+    return failedCondition(
+        "the condition does not hold, and nothing was changed", "GET shows the value and its ETag");
+  }
+
+  private static RouteResponse failedCondition(String message, String hint) {
+    return HttpProblems.json(412, new RequestException(ErrorCode.NEGATIVE, message, hint));
   }
 
   private static String tag(long revision) {
     return "\"" + revision + "\"";
   }
 
-  private static long revision(String tag) throws RequestException {
+  private static long revision(String tag) {
     if (!tag.matches("(\"?)[0-9]{1,18}\\1")) {
       throw RequestException.invalid("If-Match must be * or a single ETag, such as \"7\"");
     }
     return Long.parseLong(tag.replace("\"", ""));
   }
 
-  private static long lease(RouteRequest request) throws RequestException {
+  private static long lease(RouteRequest request) {
     String id = request.query().getOrDefault("lease", "0");
     if (!id.matches("[0-9a-f]{1,16}")) {
       throw RequestException.invalid("'lease' must be the id that 'raftctl lease grant' prints");
@@ -274,7 +206,7 @@ final class KeyRoutes implements Routes {
 
   /// The condition of a write, or an empty text if it has none. An empty header is refused: a
   /// client that has lost the ETag would otherwise overwrite another client's value.
-  private static String condition(RouteRequest request, String name) throws RequestException {
+  private static String condition(RouteRequest request, String name) {
     String given = header(request, name);
     if (given.isEmpty() && request.headers().containsKey(name)) {
       throw new RequestException(
@@ -289,43 +221,7 @@ final class KeyRoutes implements Routes {
     return request.headers().getOrDefault(name, "").strip();
   }
 
-  private static boolean flag(RouteRequest request, String name) throws RequestException {
-    return switch (request.query().getOrDefault(name, "false")) {
-      case "", "true" -> true;
-      case "false" -> false;
-      default -> throw RequestException.invalid("'" + name + "' must be true or false");
-    };
-  }
-
   private static RouteResponse json(Map<String, ?> fields) {
     return RouteResponse.json(200, JsonWriter.string(new JsonObject(fields)));
-  }
-
-  /// Translates a refusal by the service of etcd into an error of raftctl's own routes.
-  ///
-  /// @param writes whether the request may have changed something
-  private static RequestException problem(StatusRuntimeException refusal, boolean writes) {
-    String reason = String.valueOf(refusal.getStatus().getDescription());
-    String text = reason.replaceFirst("^etcdserver: ", "");
-    return switch (refusal.getStatus().getCode()) {
-      case INVALID_ARGUMENT ->
-          EtcdError.REQUEST_TOO_LARGE.is(refusal)
-              ? new RequestException(ErrorCode.TOO_LARGE, text, "split the value")
-              : RequestException.invalid(text);
-      case RESOURCE_EXHAUSTED ->
-          EtcdError.NO_SPACE.is(refusal)
-              ? new RequestException(ErrorCode.UNAVAILABLE, text, EtcdError.NO_SPACE_ADVICE)
-              : new RequestException(ErrorCode.TOO_LARGE, text, "split the value");
-      case NOT_FOUND -> new RequestException(ErrorCode.NOT_FOUND, text, "");
-      case PERMISSION_DENIED ->
-          new RequestException(
-              ErrorCode.DENIED, text, "use another token (docs/operate/security.md)");
-      case OUT_OF_RANGE -> new RequestException(ErrorCode.EXPIRED, text, "use another revision");
-      default ->
-          writes && (EtcdError.TIMED_OUT.is(refusal) || EtcdError.CONNECTION_LOST.is(refusal))
-              ? new RequestException(
-                  ErrorCode.INDETERMINATE, text, "GET shows whether the key was changed")
-              : new RequestException(ErrorCode.UNAVAILABLE, text, "try again");
-    };
   }
 }

@@ -2,11 +2,11 @@ package io.raftctl.server.etcd;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
-import io.raftctl.proto.v1.StatusReply;
+import io.raftctl.api.NodeReport;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.MemberAttributes;
-import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.Peers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,16 +15,16 @@ import java.util.concurrent.ConcurrentMap;
 
 /// The names and client URLs of the members. Each member reports its own, and a member that does
 /// not answer keeps those of its last answer. Any thread may call.
-final class KnownAttributes {
+public final class KnownAttributes {
   private final ServedNode served;
-  private final PeerAdmin peers;
+  private final Peers peers;
   private final String scheme;
   private final ConcurrentMap<NodeId, MemberAttributes> reported = new ConcurrentHashMap<>();
   private final ConcurrentMap<NodeId, CompletableFuture<Void>> questions =
       new ConcurrentHashMap<>();
 
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
-  KnownAttributes(ServedNode served, PeerAdmin peers, String scheme) {
+  public KnownAttributes(ServedNode served, Peers peers, String scheme) {
     this.served = served;
     this.peers = peers;
     this.scheme = scheme;
@@ -48,9 +48,10 @@ final class KnownAttributes {
   private CompletableFuture<Void> ask(NodeId node) {
     return CompletableFuture.runAsync(
         () -> {
-          StatusReply answer = peers.status(node).status();
+          NodeReport answer = peers.status(node).report();
           if (answer != null) {
-            reported.put(node, new MemberAttributes(answer.getName(), answer.getClientUrlsList()));
+            reported.put(
+                node, new MemberAttributes(answer.details().name(), answer.details().clientUrls()));
           }
           questions.remove(node);
         },

@@ -5,9 +5,8 @@ import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import io.raftctl.service.MemberRequest;
-import io.raftctl.service.RequestException;
 import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.MemberRequest;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class MemberChange {
 
   /// As in etcd, a cluster has one learner at most. New voters do not count, although they are
   /// learners until they have the log.
-  MemberRequest add(NodeId node, List<String> urls, boolean learner) throws RequestException {
+  MemberRequest add(NodeId node, List<String> urls, boolean learner) {
     if (learner && !members.joining().containsAll(members.learners())) {
       throw EtcdError.TOO_MANY_LEARNERS.toException();
     }
@@ -45,7 +44,7 @@ final class MemberChange {
                 .map(NodeId::value)));
   }
 
-  MemberRequest move(long id, List<String> urls) throws RequestException {
+  MemberRequest move(long id, List<String> urls) {
     NodeId node = member(id);
     Address address = address(urls);
     Address known = addresses.get(node);
@@ -57,7 +56,7 @@ final class MemberChange {
         false);
   }
 
-  MemberRequest promote(long id) throws RequestException {
+  MemberRequest promote(long id) {
     NodeId node = member(id);
     if (!members.learners().contains(node)) {
       throw EtcdError.NOT_A_LEARNER.toException();
@@ -65,11 +64,11 @@ final class MemberChange {
     return MemberRequest.of(Map.of(), List.of(node.value()), List.of(), false);
   }
 
-  MemberRequest remove(long id) throws RequestException {
+  MemberRequest remove(long id) {
     return MemberRequest.of(Map.of(), List.of(), List.of(member(id).value()), false);
   }
 
-  NodeId member(long id) {
+  private NodeId member(long id) {
     SortedSet<NodeId> all = new TreeSet<>(members.members());
     all.removeIf(node -> EtcdIds.ofMember(node) != id);
     if (all.isEmpty()) {

@@ -1,37 +1,34 @@
 package io.raftctl.server.etcd;
 
-import io.grpc.Deadline;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
-import io.raftctl.api.Address;
 import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
-import io.raftctl.proto.v1.RelayGrpc;
-import io.raftctl.security.Permissions;
-import io.raftctl.server.etcd.LeaderCalls.Batched;
-import io.raftctl.server.etcd.LeaderCalls.LeaderReply;
-import io.raftctl.service.PeerChannels;
-import io.raftctl.service.PeerChannels.NoAnswerException;
+import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.service.LeaderForwarder.Forwarding;
+import io.raftctl.service.Refusal;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the puts of many clients on to the leader in one call ([RelayService]). A call for each
-/// put would cost both nodes more than the put itself.
+/// Passes the puts of many clients on to the leader in one call of its relay. A call for each put
+/// would cost both nodes more than the put itself.
 ///
 /// Puts that arrive together travel together. While many puts are under way, new ones also wait for
 /// the next answer of the leader, but for at most [#WAIT_MAX].
 final class PutBatches {
+  static final int PUTS_MAX = 256;
+
   /// With fewer puts under way, the node is not busy, so waiting would only add latency.
   private static final int BUSY_PUTS = 8;
 
@@ -40,13 +37,9 @@ final class PutBatches {
   /// A full batch of such puts has 1 MiB.
   private static final int PUT_BYTES_MAX = 4096;
 
-  private record Put(
-      Address leader,
-      PutRequest request,
-      Deadline deadline,
-      Consumer<LeaderReply<PutResponse>> done) {}
+  private record Put(Forwarding to, PutRequest request, CompletableFuture<Result.Put> result) {}
 
-  private final PeerChannels peers;
+  private final BiFunction<Forwarding, PutBatch, CompletableFuture<PutBatchReply>> relay;
   private final IoThread io;
 
   // Only the thread `io` uses the fields below.
@@ -59,29 +52,37 @@ final class PutBatches {
   /// The number of batches so far.
   private long sent;
 
-  PutBatches(PeerChannels peers, IoThread io) {
-    this.peers = peers;
+  PutBatches(
+      BiFunction<Forwarding, PutBatch, CompletableFuture<PutBatchReply>> relay, IoThread io) {
+    this.relay = relay;
     this.io = io;
   }
 
-  /// The way to pass on the put in a batch; null if the put or its reply may be too large for one.
-  /// It sends the put at most once, and answers on the thread `io`, by the latest deadline of the
-  /// batch. Any thread may call.
-  @Nullable Batched<PutResponse> batched(PutRequest request) {
-    if (request.getPrevKv() || request.getSerializedSize() > PUT_BYTES_MAX) {
-      return null;
-    }
-    return (leader, deadline, done) ->
-        io.execute(() -> add(new Put(leader, request, deadline, done)));
+  /// Whether a put and its reply are small enough for a batch. A batch has no headers for the id or
+  /// the prefix of a single request. It has the longest time limit of its requests, which is too
+  /// long for one that has waited already.
+  static boolean takes(Forwarding to, Request.Put put) {
+    return !put.previous()
+        && put.key().length() + put.value().length() <= PUT_BYTES_MAX
+        && to.caller().writeId() == null
+        && to.caller().permissions().prefix().isEmpty()
+        && !to.hasWaited();
+  }
+
+  /// Sends the put at most once. Any thread may call.
+  CompletableFuture<Result.Put> add(Forwarding to, PutRequest request) {
+    Put put = new Put(to, request, new CompletableFuture<>());
+    io.execute(() -> add(put));
+    return put.result;
   }
 
   private void add(Put put) {
-    if (!waiting.isEmpty() && !waiting.getFirst().leader.equals(put.leader)) {
+    if (!waiting.isEmpty() && !waiting.getFirst().to.leader().equals(put.to.leader())) {
       send(sent);
     }
     waiting.add(put);
     long number = sent;
-    if (waiting.size() == RelayService.PUTS_MAX) {
+    if (waiting.size() == PUTS_MAX) {
       send(number);
     } else if (waiting.size() == 1 && underWay < BUSY_PUTS) {
       io.execute(() -> send(number));
@@ -100,72 +101,37 @@ final class PutBatches {
     sent++;
     underWay += batch.size();
     PutBatch.Builder puts = PutBatch.newBuilder();
-    Deadline latest = batch.getFirst().deadline;
-    for (Put put : batch) {
-      puts.addPuts(put.request);
-      latest = latest.isBefore(put.deadline) ? put.deadline : latest;
-    }
-    peers.send(
-        batch.getFirst().leader,
-        latest,
-        RelayGrpc::newStub,
-        (leader, answer) -> PassedOn.mark(Permissions.ALL, leader).puts(puts.build(), answer),
-        new Outcomes(batch));
+    batch.forEach(put -> puts.addPuts(put.request));
+    Put longest = Collections.max(batch, Comparator.comparing(put -> put.to.caller().timeout()));
+    var _ =
+        relay
+            .apply(longest.to, puts.build())
+            .whenCompleteAsync((reply, failure) -> answer(batch, reply, failure), io::execute);
   }
 
-  /// Takes the answer of the leader to a batch.
-  private final class Outcomes implements StreamObserver<PutBatchReply> {
-    private final List<Put> batch;
-    private List<PutOutcome> outcomes = List.of();
-
-    Outcomes(List<Put> batch) {
-      this.batch = batch;
-    }
-
-    @Override
-    public void onNext(PutBatchReply answer) {
-      outcomes = answer.getOutcomesList();
-    }
-
-    @Override
-    public void onCompleted() {
-      if (outcomes.size() == batch.size()) {
-        io.execute(() -> answer(batch, position -> () -> reply(outcomes.get(position))));
-      } else {
-        onError(EtcdError.CONNECTION_LOST.toException());
-      }
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      LeaderReply<PutResponse> failed =
-          () -> {
-            switch (failure) {
-              case UnknownHostException e -> throw e;
-              case NoAnswerException e -> throw e;
-              case StatusRuntimeException e -> throw e;
-              default -> throw Status.fromThrowable(failure).asRuntimeException();
-            }
-          };
-      io.execute(() -> answer(batch, _ -> failed));
-    }
-  }
-
-  /// @throws StatusRuntimeException if the put has failed
-  private static PutResponse reply(PutOutcome outcome) {
-    if (outcome.hasReply()) {
-      return outcome.getReply();
-    }
-    Status status =
-        Status.fromCodeValue(outcome.getStatus()).withDescription(outcome.getDescription());
-    throw NodeRefusal.refusal(status, outcome.getCode());
-  }
-
-  private void answer(List<Put> batch, IntFunction<LeaderReply<PutResponse>> replies) {
+  private void answer(List<Put> batch, PutBatchReply reply, @Nullable Throwable failure) {
     underWay -= batch.size();
     send(sent);
     for (int position = 0; position < batch.size(); position++) {
-      batch.get(position).done.accept(replies.apply(position));
+      CompletableFuture<Result.Put> result = batch.get(position).result;
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (reply.getOutcomesCount() != batch.size()) {
+        result.completeExceptionally(Refusal.CONNECTION_LOST.exception());
+      } else {
+        complete(reply.getOutcomes(position), result);
+      }
+    }
+  }
+
+  private static void complete(PutOutcome outcome, CompletableFuture<Result.Put> result) {
+    if (outcome.hasReply()) {
+      result.complete(ForwardedMessages.result(outcome.getReply()));
+    } else {
+      Status status =
+          Status.fromCodeValue(outcome.getStatus()).withDescription(outcome.getDescription());
+      result.completeExceptionally(
+          GrpcProblems.decode(NodeRefusal.refusal(status, outcome.getCode())));
     }
   }
 }

@@ -2,8 +2,6 @@ package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftctl.api.RequestId;
-import io.raftctl.proto.etcd.CompactionResponse;
 import io.raftctl.proto.etcd.DeleteRangeResponse;
 import io.raftctl.proto.etcd.Event.EventType;
 import io.raftctl.proto.etcd.KeyValue;
@@ -12,12 +10,9 @@ import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.StoreException;
-import org.jspecify.annotations.Nullable;
 
 /// Converts results of the store to messages of etcd.
 ///
@@ -25,28 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// transaction is empty, as in etcd.
 final class StoreReplies {
   private StoreReplies() {}
-
-  /// Reads the store's reply to a write. If an earlier call had the same id, this is the reply to
-  /// the earlier call.
-  ///
-  /// @param id the [WriteId] of the write, or null
-  /// @throws io.grpc.StatusRuntimeException if the reply has another type than `type`, because the
-  ///   earlier call was a different one
-  static <R extends Result> R result(@Nullable RequestId id, Class<R> type, Reply reply)
-      throws StoreException {
-    try {
-      Result result = Result.of(reply);
-      if (type.isInstance(result)) {
-        return type.cast(result);
-      }
-    } catch (IllegalArgumentException unreadable) {
-      if (id == null) {
-        throw unreadable;
-      }
-      // It is the reply to a command in text form.
-    }
-    throw EtcdError.WRITE_ID_USED.toException();
-  }
 
   static RangeResponse range(ResponseHeader header, Result.Range result) {
     RangeResponse.Builder reply =
@@ -80,10 +53,6 @@ final class StoreReplies {
     return reply.build();
   }
 
-  static CompactionResponse compact(ResponseHeader header, Result.Compact result) {
-    return CompactionResponse.newBuilder().setHeader(header).build();
-  }
-
   private static ResponseOp operation(Result result) {
     ResponseHeader header = ResponseHeader.newBuilder().setRevision(result.revision()).build();
     ResponseOp.Builder reply = ResponseOp.newBuilder();
@@ -99,14 +68,12 @@ final class StoreReplies {
     };
   }
 
-  /// @param previous whether the event also has the key's old value. A new key has none, even if
-  ///   the same transaction deleted it first
-  static io.raftctl.proto.etcd.Event event(KeyChange event, boolean previous) {
+  static io.raftctl.proto.etcd.Event event(KeyChange event) {
     io.raftctl.proto.etcd.Event.Builder reply =
         io.raftctl.proto.etcd.Event.newBuilder()
             .setType(event.pair().isDeletion() ? EventType.DELETE : EventType.PUT)
             .setKv(keyValue(event.pair()));
-    if (previous && event.pair().version() != 1 && event.previous() != null) {
+    if (event.previous() != null) {
       reply.setPrevKv(keyValue(event.previous()));
     }
     return reply.build();
@@ -123,7 +90,7 @@ final class StoreReplies {
         .build();
   }
 
-  private static ByteString bytes(Bytes bytes) {
+  static ByteString bytes(Bytes bytes) {
     return UnsafeByteOperations.unsafeWrap(bytes.shared());
   }
 }

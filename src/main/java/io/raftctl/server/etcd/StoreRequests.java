@@ -3,52 +3,56 @@ package io.raftctl.server.etcd;
 import com.google.protobuf.ByteString;
 import io.raftctl.proto.etcd.Compare;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
-import io.raftctl.proto.etcd.KeyValue;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
+import io.raftctl.service.Refusal;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Request.Direction;
+import io.raftctl.store.keyspace.Request.Relation;
+import io.raftctl.store.keyspace.Request.Target;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Converts messages of etcd to requests of the store. Throws [io.grpc.StatusRuntimeException] for
 /// parts that the store does not know.
 final class StoreRequests {
+  // The position in each list is the number of the value in etcd's protocol.
+  static final List<Target> SORT_TARGETS =
+      List.of(
+          Target.KEY, Target.VERSION, Target.CREATE_REVISION, Target.MOD_REVISION, Target.VALUE);
+  static final List<Direction> DIRECTIONS =
+      List.of(Direction.NONE, Direction.ASCENDING, Direction.DESCENDING);
+  static final List<Target> COMPARE_TARGETS =
+      List.of(
+          Target.VERSION, Target.CREATE_REVISION, Target.MOD_REVISION, Target.VALUE, Target.LEASE);
+  static final List<Relation> RELATIONS =
+      List.of(Relation.EQUAL, Relation.GREATER, Relation.LESS, Relation.NOT_EQUAL);
+
   private StoreRequests() {}
+
+  private static <T> T known(List<T> values, int number, EtcdError unknown) {
+    if (number < 0 || number >= values.size()) {
+      throw unknown.toException();
+    }
+    return values.get(number);
+  }
 
   static Request.Range range(RangeRequest range) {
     return new Request.Range(
         keys(range.getKey(), range.getRangeEnd()),
         range.getRevision(),
         range.getLimit(),
-        new Request.Sort(target(range), direction(range)),
+        new Request.Sort(
+            known(SORT_TARGETS, range.getSortTargetValue(), EtcdError.INVALID_SORT_OPTION),
+            known(DIRECTIONS, range.getSortOrderValue(), EtcdError.INVALID_SORT_OPTION)),
         range.getKeysOnly(),
         range.getCountOnly(),
         new Request.Bounds(range.getMinModRevision(), range.getMaxModRevision()),
         new Request.Bounds(range.getMinCreateRevision(), range.getMaxCreateRevision()));
-  }
-
-  private static Request.Target target(RangeRequest range) {
-    return switch (range.getSortTarget()) {
-      case KEY -> Request.Target.KEY;
-      case VERSION -> Request.Target.VERSION;
-      case CREATE -> Request.Target.CREATE_REVISION;
-      case MOD -> Request.Target.MOD_REVISION;
-      case VALUE -> Request.Target.VALUE;
-      case UNRECOGNIZED -> throw EtcdError.INVALID_SORT_OPTION.toException();
-    };
-  }
-
-  private static Request.Direction direction(RangeRequest range) {
-    return switch (range.getSortOrder()) {
-      case NONE -> Request.Direction.NONE;
-      case ASCEND -> Request.Direction.ASCENDING;
-      case DESCEND -> Request.Direction.DESCENDING;
-      case UNRECOGNIZED -> throw EtcdError.INVALID_SORT_OPTION.toException();
-    };
   }
 
   static Request.Put put(PutRequest put) {
@@ -81,34 +85,17 @@ final class StoreRequests {
             case REQUEST_PUT -> put(operation.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(operation.getRequestDeleteRange());
             case REQUEST_TXN -> txn(operation.getRequestTxn());
-            case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.toException();
+            case REQUEST_NOT_SET -> throw Refusal.KEY_NOT_FOUND.exception();
           });
     }
     return converted;
   }
 
   private static Request.Compare compare(Compare compare) {
-    Request.Target target =
-        switch (compare.getTarget()) {
-          case VERSION -> Request.Target.VERSION;
-          case CREATE -> Request.Target.CREATE_REVISION;
-          case MOD -> Request.Target.MOD_REVISION;
-          case VALUE -> Request.Target.VALUE;
-          case LEASE -> Request.Target.LEASE;
-          case UNRECOGNIZED -> throw EtcdError.UNKNOWN_COMPARISON.toException();
-        };
-    Request.Relation relation =
-        switch (compare.getResult()) {
-          case EQUAL -> Request.Relation.EQUAL;
-          case GREATER -> Request.Relation.GREATER;
-          case LESS -> Request.Relation.LESS;
-          case NOT_EQUAL -> Request.Relation.NOT_EQUAL;
-          case UNRECOGNIZED -> throw EtcdError.UNKNOWN_COMPARISON.toException();
-        };
     return new Request.Compare(
         keys(compare.getKey(), compare.getRangeEnd()),
-        target,
-        relation,
+        known(COMPARE_TARGETS, compare.getTargetValue(), EtcdError.UNKNOWN_COMPARISON),
+        known(RELATIONS, compare.getResultValue(), EtcdError.UNKNOWN_COMPARISON),
         number(compare),
         bytes(compare.getValue()));
   }
@@ -122,16 +109,6 @@ final class StoreRequests {
       case LEASE -> compare.getLease();
       case VALUE, UNRECOGNIZED -> 0;
     };
-  }
-
-  static io.raftctl.store.keyspace.KeyValue pair(KeyValue pair) {
-    return io.raftctl.store.keyspace.KeyValue.of(
-        bytes(pair.getKey()),
-        bytes(pair.getValue()),
-        pair.getCreateRevision(),
-        pair.getModRevision(),
-        pair.getVersion(),
-        pair.getLease());
   }
 
   static KeyRange keys(ByteString key, ByteString end) {

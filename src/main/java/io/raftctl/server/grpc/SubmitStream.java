@@ -1,9 +1,5 @@
 package io.raftctl.server.grpc;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
-import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
@@ -17,14 +13,15 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.Refused;
 import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
-import io.raftctl.security.Permissions;
+import io.raftctl.service.Caller;
+import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
+import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.RequestStream;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
-import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.transport.grpc.IoThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// If the client loses its permission, no more commands are read. The stream then ends with the
 /// refusal, after the outcomes of all earlier commands. So the client knows that the commands
 /// without an outcome were not accepted.
-final class SubmitStream implements StreamObserver<CommandBatch> {
+final class SubmitStream implements RequestStream<CommandBatch> {
   static final int REQUESTS_MAX = 4096;
 
   private static final long REQUEST_BYTES_MAX = 32 << 20;
@@ -61,10 +58,10 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
 
   private static final Duration PAUSE = Duration.ofNanos(1);
 
-  private final ServedNode served;
+  private final CommandService commands;
   private final IoThread io;
-  private final Permissions client = CallAccess.current();
-  private final ServerCallStreamObserver<OutcomeBatch> responses;
+  private final Caller caller;
+  private final ReplyStream<OutcomeBatch> responses;
   private final ConcurrentLinkedQueue<Answered> answered = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainPlanned = new AtomicBoolean();
 
@@ -86,7 +83,7 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
   private boolean making;
 
   /// Why the client may send no more commands; null while it may.
-  private @Nullable StatusRuntimeException refusal;
+  private @Nullable RequestException refusal;
 
   /// @param bytes the size of the command, which counts as pending until the outcome is sent
   /// @param made whether the reply was made later
@@ -94,21 +91,19 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
 
   private record LateReply(CommandOutcome.Builder outcome, Answer.Done done, int bytes) {}
 
-  SubmitStream(ServedNode served, IoThread io, StreamObserver<OutcomeBatch> responses) {
-    this.served = served;
+  SubmitStream(
+      CommandService commands, IoThread io, Caller caller, ReplyStream<OutcomeBatch> responses) {
+    this.commands = commands;
     this.io = io;
-    this.responses = (ServerCallStreamObserver<OutcomeBatch>) responses;
-    this.responses.disableAutoRequest();
-    this.responses.setOnReadyHandler(this::drain);
-    this.responses.setOnCancelHandler(() -> ended = true);
-    this.responses.request(1);
+    this.caller = caller;
+    this.responses = responses;
   }
 
   @Override
-  public void onNext(CommandBatch batch) {
+  public void onRequest(CommandBatch batch) {
     try {
-      CallAccess.checkAgain();
-    } catch (StatusRuntimeException e) {
+      caller.checkAgain();
+    } catch (RequestException e) {
       refusal = e;
       drain();
       return;
@@ -140,7 +135,7 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
   private void requestBatch() {
     if (!reading && !ended && pending < REQUESTS_MAX && pendingBytes < REQUEST_BYTES_MAX) {
       reading = true;
-      responses.request(1);
+      responses.requestNext();
     }
   }
 
@@ -153,18 +148,14 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
             .setSequence(request.getSequence());
     Consumer<Answer> done = result -> answer(outcome, result, bytes);
     try {
-      if (bytes > CommandSize.BYTES_MAX) {
-        throw RequestException.tooLarge();
-      }
       if (request.getSequence() <= 0) {
         throw invalid("the requests of a session must be numbered from 1");
       }
-      served.requireKeys(client, command);
+      Caller client = caller.withTimeout(timeout(request.getTimeoutMillis()));
       if (request.getReadOnly()) {
-        served.checkReadable();
-        served.node().read(command, consistency(request), timeout(request), () -> {}, done);
+        commands.read(client, command, consistency(request), () -> {}, done);
       } else {
-        served.node().submit(sessionCommand(request, command), timeout(request), done);
+        commands.submit(client, header(request), command, done);
       }
     } catch (RequestException problem) {
       add(failed(outcome, problem), bytes);
@@ -176,15 +167,13 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
   }
 
   /// @throws RequestException if the session fields of the request are invalid
-  private SessionCommand sessionCommand(CommandRequest request, byte[] command)
-      throws RequestException {
+  private RequestHeader header(CommandRequest request) {
     RequestId id = new RequestId(request.getSession(), request.getSequence());
     long settledBelow = request.getSettledBelow() == 0 ? 1 : request.getSettledBelow();
     try {
       return request.hasSince()
-          ? new SessionCommand.Once(
-              new RequestHeader(id, request.getSince(), settledBelow, request.getAfter()), command)
-          : served.firstTry(id, command);
+          ? new RequestHeader(id, request.getSince(), settledBelow, request.getAfter())
+          : commands.firstTry(id);
     } catch (IllegalArgumentException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
@@ -196,10 +185,6 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
       case READ_CONSISTENCY_STALE -> Consistency.STALE;
       case READ_CONSISTENCY_LINEARIZABLE, UNRECOGNIZED -> Consistency.LINEARIZABLE;
     };
-  }
-
-  private static Duration timeout(CommandRequest request) {
-    return timeout(request.getTimeoutMillis());
   }
 
   static Duration timeout(int millis) {
@@ -223,7 +208,7 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
           add(outcome.setDone(WireRequestState.done(done.id(), done.reply())), bytes);
       case Answer.Known(_, RequestState.Cancelled cancelled) ->
           add(outcome.setCancelled(WireRequestState.cancelled(cancelled)), bytes);
-      default -> add(failed(outcome, served.problem(result)), bytes);
+      default -> add(failed(outcome, commands.problem(result)), bytes);
     }
   }
 
@@ -233,17 +218,19 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
       case NOT_LEADER ->
           outcome.setNotLeader(
               NotLeader.newBuilder()
-                  .setLeader(Objects.toString(problem.leader(), ""))
-                  .setAddress(Objects.toString(problem.leaderAddress(), "")));
+                  .setLeader(Objects.toString(problem.problem().leader(), ""))
+                  .setAddress(Objects.toString(problem.problem().leaderAddress(), "")));
       case UNAVAILABLE ->
           outcome.setUnavailable(Unavailable.newBuilder().setReason(problem.message()));
       case INDETERMINATE ->
           outcome.setIndeterminate(Indeterminate.newBuilder().setReason(problem.message()));
       case EXPIRED -> outcome.setForgotten(Forgotten.getDefaultInstance());
-      case DENIED ->
+      default ->
           outcome.setRefused(
-              Refused.newBuilder().setReason(problem.line()).setCode(problem.code().text()));
-      default -> outcome.setRefused(Refused.newBuilder().setReason(problem.line()));
+              Refused.newBuilder()
+                  .setReason(problem.problem().line())
+                  .setHint(problem.hint())
+                  .setCode(problem.code() == ErrorCode.DENIED ? problem.code().text() : ""));
     };
   }
 
@@ -285,7 +272,7 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
   private void drain() {
     drainPlanned.set(false);
     while (!ended && responses.isReady() && !answered.isEmpty()) {
-      responses.onNext(nextBatch());
+      responses.send(nextBatch());
     }
     LateReply next = ended || making || !responses.isReady() ? null : lateReplies.poll();
     if (next != null) {
@@ -293,18 +280,10 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
       Thread.ofVirtual().name("reply").start(() -> makeReply(next));
     }
     if ((clientDone || refusal != null) && pending == 0 && !ended) {
-      end();
+      ended = true;
+      responses.end(refusal);
     }
     requestBatch();
-  }
-
-  private void end() {
-    ended = true;
-    if (refusal == null) {
-      responses.onCompleted();
-    } else {
-      responses.onError(refusal);
-    }
   }
 
   private OutcomeBatch nextBatch() {
@@ -325,12 +304,17 @@ final class SubmitStream implements StreamObserver<CommandBatch> {
   }
 
   @Override
-  public void onError(Throwable error) {
+  public void onReady() {
+    drain();
+  }
+
+  @Override
+  public void onCancel() {
     ended = true;
   }
 
   @Override
-  public void onCompleted() {
+  public void onLastRequest() {
     clientDone = true;
     drain();
   }

@@ -3,7 +3,6 @@ package io.raftctl.server.http;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
-import io.raftctl.api.CommandSize;
 import io.raftctl.api.RequestId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
@@ -33,7 +32,7 @@ public final class JsonRequest {
   }
 
   /// @param known the fields that the route knows; an empty body counts as an object without fields
-  public static JsonRequest parse(byte[] body, List<String> known) throws RequestException {
+  public static JsonRequest parse(byte[] body, List<String> known) {
     if (body.length == 0) {
       return new JsonRequest(new JsonObject());
     }
@@ -64,7 +63,7 @@ public final class JsonRequest {
     return new JsonRequest(fields);
   }
 
-  private static String text(byte[] body) throws RequestException {
+  private static String text(byte[] body) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
       // Some programs on Windows write a byte order mark before the text.
@@ -79,7 +78,7 @@ public final class JsonRequest {
   ///
   /// The parser recurses for each nested object or array, so a hostile body could exhaust the
   /// stack. Nested objects and arrays are refused here.
-  private static List<String> names(String text) throws RequestException {
+  private static List<String> names(String text) {
     List<String> names = new ArrayList<>();
     int quote = -1;
     int depth = 0;
@@ -105,7 +104,7 @@ public final class JsonRequest {
   }
 
   /// The text of the field, or null if it is missing.
-  public @Nullable String string(String name) throws RequestException {
+  public @Nullable String string(String name) {
     Object value = fields.get(name);
     if (value == null || value instanceof String) {
       return (String) value;
@@ -114,7 +113,7 @@ public final class JsonRequest {
   }
 
   /// The comma-separated words of the field; empty if it is missing.
-  List<String> words(String name) throws RequestException {
+  List<String> words(String name) {
     String text = string(name);
     return text == null || text.isBlank()
         ? List.of()
@@ -122,7 +121,7 @@ public final class JsonRequest {
   }
 
   /// The words of the field as `NAME=VALUE`.
-  SortedMap<String, String> pairs(String name) throws RequestException {
+  SortedMap<String, String> pairs(String name) {
     TreeMap<String, String> pairs = new TreeMap<>();
     for (String word : words(name)) {
       int equals = word.indexOf('=');
@@ -134,7 +133,7 @@ public final class JsonRequest {
   }
 
   /// The whole number of the field, or null if it is missing.
-  @Nullable Long number(String name, long min) throws RequestException {
+  @Nullable Long number(String name, long min) {
     Object value = fields.get(name);
     if (value == null) {
       return null;
@@ -148,7 +147,7 @@ public final class JsonRequest {
   }
 
   /// The boolean of the field; false if it is missing.
-  boolean flag(String name) throws RequestException {
+  boolean flag(String name) {
     Object value = fields.getOrDefault(name, false);
     if (value instanceof Boolean flag) {
       return flag;
@@ -157,20 +156,16 @@ public final class JsonRequest {
   }
 
   /// The command, from UTF-8 text or from base64.
-  byte[] command() throws RequestException {
+  byte[] command() {
     String text = string("command");
     String base64 = string("commandBase64");
     if ((text == null) == (base64 == null)) {
       throw RequestException.invalid("give either 'command' or 'commandBase64'");
     }
-    byte[] command = text != null ? utf8(text) : decoded(String.valueOf(base64));
-    if (command.length > CommandSize.BYTES_MAX) {
-      throw RequestException.tooLarge();
-    }
-    return command;
+    return text != null ? utf8(text) : decoded(String.valueOf(base64));
   }
 
-  private static byte[] utf8(String text) throws RequestException {
+  private static byte[] utf8(String text) {
     try {
       ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
       byte[] command = new byte[bytes.remaining()];
@@ -182,7 +177,7 @@ public final class JsonRequest {
     }
   }
 
-  private static byte[] decoded(String base64) throws RequestException {
+  private static byte[] decoded(String base64) {
     try {
       return Base64.getDecoder().decode(base64);
     } catch (IllegalArgumentException e) {
@@ -191,17 +186,13 @@ public final class JsonRequest {
   }
 
   /// The request id, or null if the node is to choose one.
-  @Nullable RequestId requestId() throws RequestException {
+  @Nullable RequestId requestId() {
     String text = string("requestId");
-    try {
-      return text == null ? null : RequestId.parse(text);
-    } catch (IllegalArgumentException e) {
-      throw RequestException.invalid(String.valueOf(e.getMessage()));
-    }
+    return text == null ? null : RequestException.parse(() -> RequestId.parse(text));
   }
 
   /// The consistency of a read; linearizable by default.
-  Consistency consistency() throws RequestException {
+  Consistency consistency() {
     String text = string("consistency");
     return switch (text == null ? "linearizable" : text) {
       case "linearizable" -> Consistency.LINEARIZABLE;
@@ -212,7 +203,7 @@ public final class JsonRequest {
     };
   }
 
-  Duration timeout() throws RequestException {
+  Duration timeout() {
     Object value = fields.get("timeoutMillis");
     if (value == null) {
       return Limits.TIMEOUT_DEFAULT;
@@ -225,12 +216,8 @@ public final class JsonRequest {
   }
 
   /// The node that the field names, or null if it is missing.
-  @Nullable NodeId node(String name) throws RequestException {
+  @Nullable NodeId node(String name) {
     String text = string(name);
-    try {
-      return text == null ? null : new NodeId(text);
-    } catch (IllegalArgumentException e) {
-      throw RequestException.invalid(String.valueOf(e.getMessage()));
-    }
+    return text == null ? null : RequestException.parse(() -> new NodeId(text));
   }
 }

@@ -10,14 +10,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /// The page that shows the cluster at work, and the events for it.
 public final class LivePage {
-  static final String EVENTS = "GET /v1/events";
-  static final List<String> PARAMETERS = List.of("after", "follow", "node", "record");
-
   private final String title;
   private final boolean faults;
   private final boolean processes;
@@ -43,7 +39,7 @@ public final class LivePage {
   }
 
   /// Answers `GET /v1/events`. A browser that lost the connection names the last event that it has.
-  public RouteResponse events(RouteRequest request) throws RequestException {
+  public RouteResponse events(RouteRequest request) {
     Map<String, String> query = request.query();
     String node = query.get("node");
     if (node != null && !NodeId.isLegal(node)) {
@@ -60,8 +56,8 @@ public final class LivePage {
     EventRequest wanted =
         new EventRequest(
             after,
-            flag(query, "follow", true),
-            flag(query, "record", false) ? Purpose.RECORD : Purpose.VIEW);
+            !Boolean.FALSE.equals(request.flag("follow")),
+            Boolean.TRUE.equals(request.flag("record")) ? Purpose.RECORD : Purpose.VIEW);
     LiveEvents.Stream stream =
         node == null ? events.cluster(wanted) : events.node(new NodeId(node), wanted);
     return RouteResponse.streamed(
@@ -78,15 +74,5 @@ public final class LivePage {
             stream.close();
           }
         });
-  }
-
-  private static boolean flag(Map<String, String> query, String name, boolean otherwise)
-      throws RequestException {
-    return switch (query.get(name)) {
-      case null -> otherwise;
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw RequestException.invalid("'" + name + "' must be true or false");
-    };
   }
 }

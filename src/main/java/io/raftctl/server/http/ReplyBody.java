@@ -1,13 +1,14 @@
 package io.raftctl.server.http;
 
+import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.statemachine.Reply;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /// The JSON object that contains a reply of the state machine.
 ///
@@ -26,17 +27,22 @@ final class ReplyBody {
 
   private ReplyBody() {}
 
-  /// @param json builds the object, with the given text as its field `reply`; its other fields are
-  ///   short
-  static RouteResponse response(Reply reply, Function<String, String> json) {
-    if (!reply.isMadeLater() && reply.text().length() <= SHORT_CHARS_MAX) {
-      return RouteResponse.json(200, json.apply(reply.text()));
+  /// @param before the fields before those of the reply; they are short, like those `after` it
+  static RouteResponse response(JsonObject before, Reply reply, Map<String, Object> after) {
+    boolean isShort = !reply.isMadeLater() && !reply.isLongerThan(SHORT_CHARS_MAX);
+    JsonObject json = new JsonObject(before);
+    json.put("ok", reply.ok());
+    json.put("reply", isShort ? reply.text() : "");
+    json.putAll(after);
+    String around = JsonWriter.string(json);
+    if (isShort) {
+      return RouteResponse.json(200, around);
     }
-    String around = json.apply("");
     int at = around.lastIndexOf(REPLY) + REPLY.length() - 1;
-    return RouteResponse.streamed(
+    return RouteResponse.inPieces(
         200,
         "application/json",
+        8L * SHORT_CHARS_MAX,
         target -> {
           write(around.substring(0, at), target);
           for (Iterator<String> pieces = reply.pieces().iterator(); pieces.hasNext(); ) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.raftctl.security.Permissions;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
 import java.nio.ByteBuffer;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// A complete HTTP request.
 ///
@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 /// @param repeated the parameters that were given more than once
 /// @param provenance the origin of the request
 /// @param client the credentials of the client
-/// @param permissions the permissions of the client; [Permissions#ALL] until they are checked
 /// @param headers those of [#HEADERS] that are given
 /// @param body at most [HttpConnection#BODY_BYTES_MAX] bytes; never changed
 /// @param onDisconnect takes an action that runs if the client closes the connection before it has
@@ -38,7 +37,6 @@ public record RouteRequest(
     List<String> repeated,
     RequestOrigin provenance,
     Credentials client,
-    Permissions permissions,
     Map<String, String> headers,
     byte[] body,
     Consumer<Runnable> onDisconnect) {
@@ -94,16 +92,9 @@ public record RouteRequest(
         repeated,
         RequestOrigin.of(head.headers(), isTls),
         client,
-        Permissions.ALL,
         headers,
         body,
         onDisconnect);
-  }
-
-  /// The same request, after its client was checked.
-  RouteRequest allowed(Permissions checked) {
-    return new RouteRequest(
-        method, path, query, repeated, provenance, client, checked, headers, body, onDisconnect);
   }
 
   /// The route as `GET /path`. HEAD has the route of GET; the connection leaves out the body.
@@ -111,10 +102,34 @@ public record RouteRequest(
     return (method.equals("HEAD") ? "GET" : method) + " " + path;
   }
 
+  /// A whole number in the query; null if it is missing.
+  public @Nullable Long number(String name, long min, long max) {
+    String text = query.get(name);
+    if (text == null) {
+      return null;
+    }
+    long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
+    if (number < min || number > max) {
+      String range = max == Long.MAX_VALUE ? ", at least " + min : " from " + min + " to " + max;
+      throw RequestException.invalid("'" + name + "' must be a whole number" + range);
+    }
+    return number;
+  }
+
+  /// A truth value in the query; null if it is missing. A name without a value is true.
+  public @Nullable Boolean flag(String name) {
+    return switch (query.get(name)) {
+      case null -> null;
+      case "true", "" -> Boolean.TRUE;
+      case "false" -> Boolean.FALSE;
+      default -> throw RequestException.invalid("'" + name + "' must be true or false");
+    };
+  }
+
   /// Refuses unknown and repeated parameters.
   ///
   /// @param known the parameters of the route
-  public void requireParameters(List<String> known) throws RequestException {
+  public void requireParameters(List<String> known) {
     for (String name : query.keySet()) {
       if (!known.contains(name)) {
         throw RequestException.invalid(

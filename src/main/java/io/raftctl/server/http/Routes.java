@@ -1,8 +1,7 @@
 package io.raftctl.server.http;
 
-import io.raftctl.service.RequestException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Answers the HTTP requests of a port.
 public interface Routes {
@@ -12,19 +11,9 @@ public interface Routes {
   /// @param done takes the answer exactly once, on any thread
   void handle(RouteRequest request, Consumer<RouteResponse> done);
 
-  /// A task that answers a request on a thread which may wait. If it fails unexpectedly, the client
-  /// gets an error, and the thread prints the details.
-  static Runnable answering(Consumer<RouteResponse> done, Supplier<RouteResponse> answer) {
-    return () -> {
-      RouteResponse response;
-      try {
-        response = answer.get();
-      } catch (RuntimeException e) {
-        done.accept(JsonText.problem(RequestException.failed(e)));
-        throw e;
-      }
-      done.accept(response);
-    };
+  /// The refusal of a request whose body has not been read; null if the body is wanted.
+  default @Nullable RouteResponse refuseHead(RouteRequest head) {
+    return null;
   }
 
   /// The answer to a request that was not read completely.

@@ -77,7 +77,7 @@ final class TlsGate extends ByteToMessageDecoder {
   }
 
   private static ByteBuf http(String message, String hint) {
-    byte[] body = JsonText.problem(new RequestException(ErrorCode.DENIED, message, hint)).body();
+    byte[] body = HttpProblems.json(new RequestException(ErrorCode.DENIED, message, hint)).body();
     String head =
         "HTTP/1.1 403 Forbidden\r\nContent-Type: application/json\r\nConnection: close\r\n"
             + "Content-Length: "

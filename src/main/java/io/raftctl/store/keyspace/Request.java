@@ -65,6 +65,11 @@ public sealed interface Request {
       return new Range(keys, 0, limit, Sort.BY_KEY, true, false, Bounds.NONE, Bounds.NONE);
     }
 
+    /// Reads only the number of the keys.
+    public static Range count(KeyRange keys) {
+      return new Range(keys, 0, 0, Sort.BY_KEY, false, true, Bounds.NONE, Bounds.NONE);
+    }
+
     public Range at(long revision) {
       return new Range(
           keys, revision, limit, sort, keysOnly, countOnly, modRevisions, createRevisions);

@@ -11,7 +11,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeSettings;
-import io.raftctl.server.etcd.Retention;
+import io.raftctl.service.store.Retention;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,15 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.server.http.RouteResponse;
-import io.raftctl.service.PeerChannels;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.ResultFormat;
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Reads of five large keys on a node whose replies may have three of them.
+/// Writes that return large keys.
 class LargeReplyTest {
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -32,8 +29,6 @@ class LargeReplyTest {
           .build();
 
   private OneNode one;
-  private PeerChannels peers;
-  private LocalClient local;
 
   @BeforeEach
   void start() throws Exception {
@@ -43,29 +38,11 @@ class LargeReplyTest {
       String put = "put k" + key + " " + "x".repeat(300_000);
       assertThat(one.store.apply(1, put.getBytes(UTF_8)).ok()).isTrue();
     }
-    ReplicatedStore store = new ReplicatedStore(one.served, one.store);
-    peers = new PeerChannels(one.io);
-    LeaderCalls leader = new LeaderCalls(one.served, peers, one.io);
-    KvService kv =
-        new KvService(store, leader, new PutBatches(peers, one.io), EtcdSettings.DEFAULT, 1 << 20);
-    local = new LocalClient(store, kv, null, null);
   }
 
   @AfterEach
   void stop() {
-    peers.close();
     one.close();
-  }
-
-  @Test
-  void readIsRefusedIfItsReplyNeedsTooMuchMemory() throws Exception {
-    for (boolean stale : new boolean[] {false, true}) {
-      RangeRequest all = ALL.toBuilder().setSerializable(stale).build();
-      assertThatThrownBy(() -> local.range(all))
-          .hasMessageStartingWith("RESOURCE_EXHAUSTED: etcdserver: reply is too large: it needs");
-      assertThat(local.range(all.toBuilder().setLimit(3).build()).getKvsCount()).isEqualTo(3);
-      assertThat(local.range(all.toBuilder().setKeysOnly(true).build()).getKvsCount()).isEqualTo(5);
-    }
   }
 
   /// All nodes make the reply of a write, so a large one could end all of them.
@@ -91,20 +68,5 @@ class LargeReplyTest {
     Reply reply = one.store.apply(1, RequestFormat.encode(delete));
     assertThatThrownBy(() -> ResultFormat.decode(reply)).hasMessage("RESULT_TOO_LARGE");
     assertThat(Objects.requireNonNull(one.store.keySpace()).get(Bytes.of("k1"))).isNotNull();
-  }
-
-  @Test
-  void listOverPlainHttpIsReadInSmallerParts() throws Exception {
-    RouteResponse list = KeyList.response(local, ALL.toBuilder().setLimit(1000).build());
-    ByteArrayOutputStream lines = new ByteArrayOutputStream();
-    Objects.requireNonNull(list.stream()).writeTo(lines);
-    assertThat(lines.toString(UTF_8).lines())
-        .extracting(line -> line.substring(0, 11))
-        .containsExactly(
-            "{\"key\":\"k0\"",
-            "{\"key\":\"k1\"",
-            "{\"key\":\"k2\"",
-            "{\"key\":\"k3\"",
-            "{\"key\":\"k4\"");
   }
 }

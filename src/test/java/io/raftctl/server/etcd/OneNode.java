@@ -2,18 +2,18 @@ package io.raftctl.server.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.EchoNode;
-import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.server.grpc.ClientService;
+import io.raftctl.server.NodeServices;
+import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.FaultControl;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.service.MembersWatch;
-import io.raftctl.service.PeerAdmin;
 import io.raftctl.service.ServedNode;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
@@ -23,6 +23,7 @@ import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,7 +35,8 @@ final class OneNode implements AutoCloseable {
 
   final EchoNode node = new EchoNode(SELF);
   final KeyValueStore store = new KeyValueStore();
-  final EtcdServices services;
+  final NodeServices services;
+  final List<ServerServiceDefinition> grpc;
   final ManagedChannel channel;
   final Address address;
   final ServedNode served;
@@ -74,16 +76,15 @@ final class OneNode implements AutoCloseable {
             store,
             () -> MemberAttributes.NONE);
     peers = new PeerAdmin(served, io);
-    services = new EtcdServices(served, store, peers, EtcdSettings.DEFAULT, "http", io);
+    services = new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io);
+    grpc = services.grpc(new AccessControl(node, false, _ -> {}), null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
-            .intercept(new CallAccess(new AccessControl(node, false, _ -> {})))
-            .addServices(services.services())
-            .addService(new ClientService(served, io))
+            .addServices(grpc)
             .build()
             .start();
     address = new Address("127.0.0.1", server.getPort());

@@ -30,17 +30,15 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
 import io.raftctl.security.Tokens;
-import io.raftctl.server.fault.ShiftedClock;
-import io.raftctl.server.grpc.CallAccess;
+import io.raftctl.server.etcd.json.JsonGateway;
 import io.raftctl.server.http.RequestOrigin;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
+import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.fault.ShiftedClock;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
@@ -64,7 +62,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -191,7 +188,7 @@ class OneNodeTest {
     assertThat(stream.read().getWatchId()).isEqualTo(1);
     put("other");
 
-    one.services.watches().reportProgress();
+    one.services.store().watches().reportProgress();
     WatchResponse report = stream.read();
     assertThat(report.getWatchId()).isZero();
     assertThat(report.getEventsCount()).isZero();
@@ -361,7 +358,7 @@ class OneNodeTest {
     one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
     one.node.beforeState = () -> one.node.tokens = TokenTable.EMPTY;
     Credentials client = new Credentials(null, token, true);
-    RouteResponse answer = answer(client, Permissions.ALL, "/v3/kv/range", "{\"key\":\"YQ==\"}");
+    RouteResponse answer = answer(client, "/v3/kv/range", "{\"key\":\"YQ==\"}");
     assertThat(new String(answer.body(), UTF_8)).contains("the token is unknown or revoked");
   }
 
@@ -403,7 +400,7 @@ class OneNodeTest {
     create(stream, watch("k").setStartRevision(2).setProgressNotify(true));
     assertThat(stream.read().getCompactRevision()).isEqualTo(3);
 
-    one.services.watches().reportProgress();
+    one.services.store().watches().reportProgress();
     WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
     for (int i = 0; i < 2; i++) { // The first reply may precede the other report.
       stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());
@@ -460,50 +457,33 @@ class OneNodeTest {
         .containsExactly("memberID:" + self + " alarm:NOSPACE "); // As in etcd.
   }
 
-  private int status(Permissions client, String path, String body) throws Exception {
-    return answer(client, path, body).status();
+  /// A client with a token for reading the keys that begin with `a`.
+  private Credentials readerOfA() {
+    String token = Tokens.create();
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "a");
+    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    return new Credentials(null, token, true);
+  }
+
+  private static RouteRequest request(
+      String method, String path, Map<String, String> query, Credentials client, String body) {
+    RequestOrigin origin = new RequestOrigin(null, null, null, false, false);
+    return new RouteRequest(
+        method, path, query, List.of(), origin, client, Map.of(), body.getBytes(UTF_8), _ -> {});
   }
 
   /// Sends a request in JSON.
-  private RouteResponse answer(Permissions permissions, String path, String body) throws Exception {
-    return answer(new Credentials(null, null, true), permissions, path, body);
-  }
-
-  private RouteResponse answer(
-      Credentials client, Permissions permissions, String path, String body) throws Exception {
-    return answer("POST", path, Map.of(), client, permissions, body);
-  }
-
-  private RouteResponse answer(
-      String method,
-      String path,
-      Map<String, String> query,
-      Credentials client,
-      Permissions permissions,
-      String body)
-      throws Exception {
-    CompletableFuture<RouteResponse> answer = new CompletableFuture<>();
-    one.services
-        .routes(new CallAccess(new AccessControl(one.node, false, _ -> {})), new NoRoutes())
-        .handle(
-            new RouteRequest(
-                method,
-                path,
-                query,
-                List.of(),
-                new RequestOrigin(null, null, null, false, false),
-                client,
-                permissions,
-                null,
-                body.getBytes(UTF_8),
-                _ -> {}),
-            answer::complete);
-    return answer.get(30, TimeUnit.SECONDS);
+  private RouteResponse answer(Credentials client, String path, String body) throws Exception {
+    return new JsonGateway(one.services.etcdMethods(), new AccessControl(one.node, false, _ -> {}))
+        .answer(request("POST", path, Map.of(), client, body), Caller.NODE)
+        .get(30, TimeUnit.SECONDS);
   }
 
   private int health(Map<String, String> query) throws Exception {
-    Credentials client = new Credentials(null, null, true);
-    return answer("GET", "/health", query, client, Permissions.ALL, "").status();
+    return new HealthProbe(one.served, one.services.store(), one.services.admin())
+        .probe(request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
+        .get(30, TimeUnit.SECONDS)
+        .status();
   }
 
   /// A restart would make no room.
@@ -528,42 +508,20 @@ class OneNodeTest {
     assertThat(health(Map.of())).isEqualTo(503);
   }
 
-  private static final class NoRoutes implements Routes {
-    @Override
-    public void handle(RouteRequest request, Consumer<RouteResponse> done) {
-      done.accept(refusal(Refusal.MALFORMED));
-    }
-
-    @Override
-    public RouteResponse refusal(Refusal refusal) {
-      return RouteResponse.json(404, "{}");
-    }
-  }
-
   @Test
-  void callsInJsonHaveThePermissionsOfTheirClient() throws Exception {
-    Permissions client = new Permissions("token 1", Set.of(ClientRole.READ), "a");
-    assertThat(status(client, "/v3/kv/range", "{\"key\":\"YQ==\"}")).isEqualTo(200);
-    assertThat(status(client, "/v3/kv/range", "{\"key\":\"Yg==\"}")).isEqualTo(403);
-    assertThat(status(client, "/v3/kv/put", "{\"key\":\"YQ==\"}")).isEqualTo(403);
-    assertThat(status(client, "/v3/cluster/member/remove", "{\"ID\":1}")).isEqualTo(403);
-    assertThat(status(client, "/v3/other", "{}")).isEqualTo(404);
-  }
-
-  /// The text takes several times the memory of the reply.
-  @Test
-  void replyThatIsTooLongInJsonIsRefused() throws Exception {
-    String put = "put k " + "x".repeat(13_000_000);
+  void longReplyInJsonIsWrittenWhileItIsSent() throws Exception {
+    String put = "put a " + "x".repeat(13_000_000);
     assertThat(one.store.apply(1, put.getBytes(UTF_8)).ok()).isTrue();
-    assertThat(status(Permissions.ALL, "/v3/kv/range", "{\"key\":\"aw==\"}")).isEqualTo(429);
-    assertThat(status(Permissions.ALL, "/v3/kv/range", "{\"key\":\"aw==\",\"keys_only\":true}"))
-        .isEqualTo(200);
+    RouteResponse answer = answer(readerOfA(), "/v3/kv/range", "{\"key\":\"YQ==\"}");
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    Objects.requireNonNull(answer.stream()).writeTo(body);
+    assertThat(body.size()).isGreaterThan(13_000_000 / 3 * 4);
   }
 
   @Test
   @SuppressWarnings("try") // The client leaves before the end of the test.
   void watchIsLimitedToTheKeysOfItsClient() throws Exception {
-    Permissions client = new Permissions("token 1", Set.of(ClientRole.READ), "a");
+    Credentials client = readerOfA();
     String watches =
         "{\"create_request\":{\"key\":\"YQ==\",\"range_end\":\"Yw==\",\"watch_id\":7}}"
             + "{\"create_request\":{\"key\":\"YQ==\",\"range_end\":\"Yg==\",\"watch_id\":8}}";
@@ -596,7 +554,7 @@ class OneNodeTest {
     String watch = "{\"create_request\":{\"key\":\"YQ==\"}}";
     Credentials client = new Credentials(null, token, true);
     RouteResponse.Stream stream =
-        Objects.requireNonNull(answer(client, Permissions.ALL, "/v3/watch", watch).stream());
+        Objects.requireNonNull(answer(client, "/v3/watch", watch).stream());
     one.node.tokens = TokenTable.EMPTY;
     put("a");
     ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -91,7 +91,7 @@ class SlowClientTest {
     Call(MethodDescriptor<?, ?> wanted) {
       ServerMethodDefinition<Object, Object> served =
           (ServerMethodDefinition<Object, Object>)
-              one.services.services().stream()
+              one.grpc.stream()
                   .map(service -> service.getMethod(wanted.getFullMethodName()))
                   .filter(Objects::nonNull)
                   .findFirst()

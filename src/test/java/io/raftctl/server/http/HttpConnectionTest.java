@@ -30,7 +30,7 @@ class HttpConnectionTest {
 
     @Override
     public RouteResponse refusal(Refusal refusal) {
-      return JsonText.refusal(refusal);
+      return HttpProblems.json(HttpProblems.of(refusal));
     }
   }
 

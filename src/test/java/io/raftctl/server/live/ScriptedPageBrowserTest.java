@@ -10,7 +10,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.page.LoginPage;
 import io.raftctl.server.http.HttpPort;
-import io.raftctl.server.http.JsonText;
+import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
@@ -107,7 +107,7 @@ class ScriptedPageBrowserTest {
 
         @Override
         public RouteResponse refusal(Refusal refusal) {
-          return JsonText.refusal(refusal);
+          return HttpProblems.json(HttpProblems.of(refusal));
         }
       };
 

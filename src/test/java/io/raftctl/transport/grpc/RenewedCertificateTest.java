@@ -18,7 +18,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
-import io.raftctl.server.http.JsonText;
+import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
@@ -102,7 +102,7 @@ class RenewedCertificateTest {
 
     @Override
     public RouteResponse refusal(Refusal refusal) {
-      return JsonText.refusal(refusal);
+      return HttpProblems.json(HttpProblems.of(refusal));
     }
   }
 

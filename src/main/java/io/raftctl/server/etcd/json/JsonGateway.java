@@ -1,43 +1,27 @@
 package io.raftctl.server.etcd.json;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.BindableService;
-import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
-import io.raftctl.node.NodeStatus;
-import io.raftctl.proto.etcd.KVGrpc;
-import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeResponse;
-import io.raftctl.proto.v1.StatusReply;
-import io.raftctl.raft.NodeId;
-import io.raftctl.server.grpc.CallAccess;
-import io.raftctl.server.http.JsonText;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.server.http.Routes;
-import io.raftctl.service.PeerAdmin;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
-/// The routes of etcd's JSON gateway, and etcd's routes `/version` and `/health`. All others go to
-/// the routes of raftctl.
-public final class JsonGateway implements Routes {
+/// Answers the routes below `/v3`, and those below `/v3beta`, which etcd 3.4 serves too.
+public final class JsonGateway {
   private static final Map<String, String> METHODS =
       Map.ofEntries(
           Map.entry("/v3/kv/range", "etcdserverpb.KV/Range"),
@@ -73,167 +57,59 @@ public final class JsonGateway implements Routes {
           Map.entry("/v3/election/observe", "v3electionpb.Election/Observe"),
           Map.entry("/v3/election/resign", "v3electionpb.Election/Resign"));
 
-  private static final String VERSION = "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}";
-
   private static final Status NO_USERS =
       Status.UNIMPLEMENTED.withDescription(
           "users and roles of etcd are not served; use certificates and tokens of raftctl");
 
-  /// A read that needs the leader.
-  private static final RangeRequest PROBE =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+  private final Map<String, RpcMethod<?, ?>> methods = new HashMap<>();
+  private final AccessControl access;
 
-  /// The time limit of a probe of health, as in etcd.
-  private static final Duration PROBE_MAX = Duration.ofSeconds(1);
-
-  private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
-  private final KVGrpc.AsyncService kv;
-  private final ServedNode served;
-  private final PeerAdmin peers;
-  private final CallAccess access;
-  private final Routes others;
-
-  /// @param kv answers the probes of health
-  /// @param services the services of etcd
-  /// @param access decides whether a client may send a call, and checks long calls again
-  /// @param others answers requests for all other routes
-  public JsonGateway(
-      KVGrpc.AsyncService kv,
-      List<BindableService> services,
-      ServedNode served,
-      PeerAdmin peers,
-      CallAccess access,
-      Routes others) {
+  public JsonGateway(List<RpcMethod<?, ?>> methods, AccessControl access) {
     this.access = access;
-    this.kv = kv;
-    this.served = served;
-    this.peers = peers;
-    this.others = others;
-    for (BindableService service : services) {
-      for (ServerMethodDefinition<?, ?> method : service.bindService().getMethods()) {
-        methods.put(method.getMethodDescriptor().getFullMethodName(), method);
-      }
-    }
+    methods.forEach(method -> this.methods.put(method.name(), method));
   }
 
-  @Override
-  public RouteResponse refusal(Refusal refusal) {
-    return others.refusal(refusal);
-  }
-
-  @Override
-  public void handle(RouteRequest request, Consumer<RouteResponse> done) {
-    // The routes of the version before, which etcd 3.4 serves too.
+  public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller reader) {
     String path = request.path().replaceFirst("^/v3beta/", "/v3/");
-    String method = METHODS.get(path);
-    if (request.route().equals("GET /version")) {
-      done.accept(RouteResponse.json(200, VERSION));
-    } else if (request.route().equals("GET /health")) {
-      String excluded = request.query().getOrDefault("exclude", "");
-      probe(List.of(excluded.split(",", -1)).contains("NOSPACE"), done);
-    } else if (path.startsWith("/v3/auth/")) {
-      done.accept(JsonErrors.response(NO_USERS));
-    } else if (method == null) {
-      others.handle(request, done);
-    } else if (!request.method().equals("POST")) {
-      done.accept(new RouteResponse(405, "text/plain", "send a POST\n".getBytes(UTF_8)));
-    } else {
-      try {
-        served.requireNoForeignPage(request.provenance()::foreign);
-        // The body may be large, and the thread that serves all connections must not wait.
-        Thread.ofVirtual().name(request.path()).start(() -> call(method, request, done));
-      } catch (RequestException foreign) {
-        done.accept(JsonText.problem(foreign));
-      }
+    if (path.startsWith("/v3/auth/")) {
+      return CompletableFuture.completedFuture(JsonErrors.response(NO_USERS));
     }
+    String name = METHODS.get(path);
+    if (name == null) {
+      throw RequestException.noRoute(request.route());
+    }
+    if (!request.method().equals("POST")) {
+      return CompletableFuture.completedFuture(HttpProblems.line(405, "send a POST"));
+    }
+    RpcMethod<?, ?> method = Objects.requireNonNull(methods.get(name));
+    // The body may be large, and the thread that serves all connections must not wait.
+    return Blocking.start(() -> call(method, request)).thenCompose(response -> response);
   }
 
-  private void call(String name, RouteRequest request, Consumer<RouteResponse> done) {
-    ServerMethodDefinition<?, ?> method = methods.get(name);
-    try {
-      Context client = access.admit(request.client(), request.permissions(), name);
-      if (method == null) {
-        done.accept(JsonErrors.response(Status.UNIMPLEMENTED));
-      } else {
-        client.run(() -> start(method, request, done));
-      }
-    } catch (RequestException refusal) {
-      Status denied = Status.PERMISSION_DENIED.withDescription(refusal.message());
-      done.accept(JsonErrors.response(denied));
-    }
-  }
-
-  @SuppressWarnings("unchecked") // All requests and replies of these services are messages.
-  private <Q extends Message, A extends Message> void start(
-      ServerMethodDefinition<?, ?> untyped, RouteRequest request, Consumer<RouteResponse> done) {
-    ServerMethodDefinition<Q, A> method = (ServerMethodDefinition<Q, A>) untyped;
-    MethodDescriptor<Q, A> description = method.getMethodDescriptor();
+  @SuppressWarnings("unchecked") // All requests and replies of these methods are messages.
+  private <Q extends Message, A extends Message> CompletableFuture<RouteResponse> call(
+      RpcMethod<?, ?> untyped, RouteRequest request) {
+    RpcMethod<Q, A> method = (RpcMethod<Q, A>) untyped;
+    MethodDescriptor<Q, A> description = method.descriptor();
     Q empty = ((PrototypeMarshaller<Q>) description.getRequestMarshaller()).getMessagePrototype();
+    Caller caller;
     List<Q> messages;
     try {
+      caller = access.admit(request.client(), method.role(), Entrance.HTTP);
       messages = JsonMessages.parse(request.body(), Objects.requireNonNull(empty));
-    } catch (StatusRuntimeException refusal) {
-      done.accept(JsonErrors.response(refusal.getStatus()));
-      return;
+    } catch (RequestException refusal) {
+      Status denied = Status.PERMISSION_DENIED.withDescription(refusal.message());
+      return CompletableFuture.completedFuture(JsonErrors.response(denied));
+    } catch (StatusRuntimeException unreadable) {
+      return CompletableFuture.completedFuture(JsonErrors.response(unreadable.getStatus()));
     }
     if (description.getType().clientSendsOneMessage()) {
       messages = List.of(messages.isEmpty() ? empty : messages.getFirst());
-      String name = description.getFullMethodName();
-      access.log(request.client(), request.permissions(), name, messages.getFirst());
+      method.logAct(access, request.client(), caller, messages.getFirst());
     }
-    JsonCall<Q, A> call = new JsonCall<>(method, done);
-    request.onDisconnect().accept(() -> Thread.ofVirtual().name("cancel").start(call::cancel));
-    call.start(messages);
-  }
-
-  /// Checks whether a leader answers, whether this node has caught up since its start, and whether
-  /// both have room.
-  ///
-  /// @param mayBeFull whether a node without room is healthy too. Probes that restart an unhealthy
-  ///   node ask for that, because a restart makes no room
-  private void probe(boolean mayBeFull, Consumer<RouteResponse> done) {
-    NodeStatus now = served.node().status();
-    boolean hasRoom = mayBeFull || !(now.diskFull() || now.memoryFull());
-    NodeId leader = now.leader();
-    if (!hasRoom || leader == null || !served.node().hasCaughtUpOnce()) {
-      done.accept(health(false));
-      return;
-    }
-    CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    CompletableFuture<Boolean> leaderIsFull =
-        mayBeFull || leader.equals(served.id())
-            ? CompletableFuture.completedFuture(false)
-            : CompletableFuture.supplyAsync(
-                () -> isFull(leader), task -> Thread.ofVirtual().name("health").start(task));
-    var _ =
-        answered
-            .thenCombine(leaderIsFull, (answers, isFull) -> answers && !isFull)
-            .completeOnTimeout(false, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-            .thenAccept(healthy -> done.accept(health(healthy)));
-    kv.range(
-        PROBE,
-        new StreamObserver<>() {
-          @Override
-          public void onNext(RangeResponse reply) {
-            answered.complete(true);
-          }
-
-          @Override
-          public void onError(Throwable error) {
-            answered.complete(false);
-          }
-
-          @Override
-          public void onCompleted() {}
-        });
-  }
-
-  private boolean isFull(NodeId node) {
-    StatusReply status = peers.status(node).status();
-    return status != null && (status.getDiskFull() || status.getMemoryFull());
-  }
-
-  private static RouteResponse health(boolean healthy) {
-    return RouteResponse.json(healthy ? 200 : 503, "{\"health\":\"" + healthy + "\"}");
+    JsonReplies<A> replies = new JsonReplies<>(!description.getType().serverSendsOneMessage());
+    CompletableFuture<RouteResponse> response = replies.call(method, caller, messages);
+    request.onDisconnect().accept(replies::cancel);
+    return response;
   }
 }

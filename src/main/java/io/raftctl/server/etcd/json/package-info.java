@@ -1,7 +1,7 @@
-/// Serves the services of etcd as JSON over HTTP/1.1, like the gateway of etcd.
+/// Serves the methods of etcd as JSON over HTTP/1.1, like the gateway of etcd.
 ///
 /// ```
-/// HTTP request -> JsonGateway -> JsonCall -> the same service as for gRPC
+/// HTTP request -> JsonGateway -> the same RpcMethod as for gRPC -> JsonReplies
 /// ```
 @NullMarked
 package io.raftctl.server.etcd.json;

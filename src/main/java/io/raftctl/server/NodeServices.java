@@ -1,0 +1,151 @@
+package io.raftctl.server;
+
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.raftctl.api.Address;
+import io.raftctl.node.Node;
+import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.ClusterMethods;
+import io.raftctl.server.etcd.ElectionMethods;
+import io.raftctl.server.etcd.EtcdIds;
+import io.raftctl.server.etcd.EtcdLink;
+import io.raftctl.server.etcd.EtcdSettings;
+import io.raftctl.server.etcd.KnownAttributes;
+import io.raftctl.server.etcd.KvMethods;
+import io.raftctl.server.etcd.LeaseMethods;
+import io.raftctl.server.etcd.MaintenanceMethods;
+import io.raftctl.server.etcd.WatchMethod;
+import io.raftctl.server.grpc.AdminMethods;
+import io.raftctl.server.grpc.CommandMethods;
+import io.raftctl.server.grpc.GrpcEntrance;
+import io.raftctl.server.grpc.LeaderRequirement;
+import io.raftctl.server.grpc.PeerChannels;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Admission;
+import io.raftctl.service.Background;
+import io.raftctl.service.CommandService;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.AdminService;
+import io.raftctl.service.admin.MemberService;
+import io.raftctl.service.admin.Peers;
+import io.raftctl.service.admin.TokenService;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.transport.grpc.IoThread;
+import io.raftctl.transport.grpc.PeerService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The service layer of a node, with its real threads and its connections to other nodes, and the
+/// methods of gRPC that call it.
+public final class NodeServices implements AutoCloseable {
+  private final PeerChannels channels;
+  private final CommandService commands;
+  private final AdminService admin;
+  private final MemberService members;
+  private final TokenService tokens;
+  private final LeaderRequirement requirement;
+  private final @Nullable StoreService store;
+  private final List<RpcMethod<?, ?>> ownMethods = new ArrayList<>();
+  private final List<RpcMethod<?, ?>> etcdMethods = new ArrayList<>();
+
+  /// @param scheme the scheme of the nodes' addresses, `http` or `https`
+  /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
+  public NodeServices(
+      ServedNode served,
+      EtcdSettings settings,
+      String scheme,
+      Peers peers,
+      BiConsumer<NodeId, Address> introduced,
+      IoThread io) {
+    Node node = served.node();
+    KeyValueStore keys = served.store();
+    Background background = new VirtualThreads(node, io);
+    Admission admission =
+        new Admission(
+            node, served.members(), keys, settings.operationsMax(), settings.requestBytesMax());
+    LongSupplier random = () -> ThreadLocalRandom.current().nextLong();
+    this.channels = new PeerChannels(io);
+    this.commands = new CommandService(node, served.members(), admission, served.program(), random);
+    this.admin = new AdminService(served, peers);
+    this.members = new MemberService(served, peers, introduced);
+    this.tokens = new TokenService(served, commands, admin);
+    this.requirement = new LeaderRequirement(node, background);
+    ownMethods.addAll(new CommandMethods(commands, io).all());
+    ownMethods.addAll(new AdminMethods(served, members).all());
+    if (keys == null) {
+      this.store = null;
+      return;
+    }
+    LeaderForwarder leader = new LeaderForwarder(node, served.members(), admission, background);
+    EtcdLink link = new EtcdLink(served, channels, io);
+    EtcdIds ids = new EtcdIds(served);
+    KnownAttributes attributes = new KnownAttributes(served, peers, scheme);
+    this.store = new StoreService(node, keys, admission, commands, leader, link, background);
+    store.start(settings.retention(), settings.progressInterval());
+    etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
+    etcdMethods.addAll(new LeaseMethods(store, ids).all());
+    etcdMethods.add(new WatchMethod(store.watches(), ids).method());
+    etcdMethods.addAll(new ElectionMethods(store, admission, ids).all());
+    etcdMethods.addAll(
+        new ClusterMethods(served, members, leader, link, attributes, ids, scheme).all());
+    etcdMethods.addAll(new MaintenanceMethods(served, store, admin, ids).all());
+  }
+
+  /// The services of gRPC for one port.
+  ///
+  /// @param peers takes the messages of other nodes; null on a port for clients only
+  public List<ServerServiceDefinition> grpc(AccessControl access, @Nullable PeerService peers) {
+    GrpcEntrance entrance = new GrpcEntrance(access, requirement);
+    List<ServerServiceDefinition> all = new ArrayList<>();
+    if (peers != null) {
+      all.add(entrance.guard(peers.bindService(), true));
+    }
+    all.addAll(entrance.bind(ownMethods, Entrance.RAFTCTL));
+    all.addAll(entrance.bind(etcdMethods, Entrance.ETCD));
+    all.add(entrance.guard(new HealthStatusManager().getHealthService().bindService(), false));
+    all.add(entrance.guard(ProtoReflectionServiceV1.newInstance().bindService(), false));
+    return all;
+  }
+
+  public List<RpcMethod<?, ?>> etcdMethods() {
+    return etcdMethods;
+  }
+
+  /// Null if a program is the state machine.
+  public @Nullable StoreService store() {
+    return store;
+  }
+
+  CommandService commands() {
+    return commands;
+  }
+
+  public AdminService admin() {
+    return admin;
+  }
+
+  MemberService members() {
+    return members;
+  }
+
+  TokenService tokens() {
+    return tokens;
+  }
+
+  @Override
+  public void close() {
+    if (store != null) {
+      store.close();
+    }
+    channels.close();
+  }
+}

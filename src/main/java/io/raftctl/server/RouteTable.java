@@ -1,0 +1,191 @@
+package io.raftctl.server;
+
+import static io.raftctl.security.ClientRole.BREAK;
+import static io.raftctl.security.ClientRole.OPERATE;
+import static io.raftctl.security.ClientRole.READ;
+import static io.raftctl.security.ClientRole.WRITE;
+import static io.raftctl.server.http.AdminRoutes.ok;
+import static io.raftctl.server.http.HttpProblems.line;
+import static io.raftctl.server.http.Route.Trait.SHOWS_ALL_KEYS;
+import static io.raftctl.server.http.Route.Trait.STORE;
+import static io.raftctl.server.http.Route.Trait.TEXT;
+import static io.raftctl.server.http.Route.Trait.WAITS;
+import static io.raftctl.server.http.Route.blocking;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.raftctl.security.ClientRole;
+import io.raftctl.server.etcd.HealthProbe;
+import io.raftctl.server.etcd.KeyRoutes;
+import io.raftctl.server.etcd.json.JsonGateway;
+import io.raftctl.server.http.AdminRoutes;
+import io.raftctl.server.http.CommandRoutes;
+import io.raftctl.server.http.LivePage;
+import io.raftctl.server.http.Login;
+import io.raftctl.server.http.Route;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
+import io.raftctl.server.http.Router;
+import io.raftctl.server.http.Routes;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Caller;
+import io.raftctl.service.FaultControl;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.service.store.StoreService;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// All routes of a node, by port, each with the role that it needs (docs/use/http.md).
+record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeMetrics metrics) {
+  /// The routes of the client port that the page uses.
+  private static final List<String> OF_THE_PAGE =
+      List.of("/v1/events", "/v1/cluster", "/v1/submit", "/v1/block", "/v1/unblock");
+
+  Routes forClients(AccessControl access) {
+    List<Route> table = new ArrayList<>(own());
+    table.addAll(monitoring());
+    StoreService store = services.store();
+    if (store != null) {
+      KeyRoutes keys = new KeyRoutes(store);
+      JsonGateway gateway = new JsonGateway(services.etcdMethods(), access);
+      String version = "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}";
+      table.addAll(
+          List.of(
+              blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
+              blocking("PUT /kv/*", WRITE, keys::put).takes("lease").with(STORE),
+              blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
+              // The method behind a path of the gateway may need another role.
+              Route.of("* /v3/*", READ, gateway::answer).takesAny(),
+              Route.of("* /v3beta/*", READ, gateway::answer).takesAny(),
+              quick("GET /version", READ, () -> RouteResponse.json(200, version)).takesAny()));
+    }
+    table.add(unknown());
+    return new Router(table, access, served::hosts);
+  }
+
+  private List<Route> own() {
+    CommandRoutes commands = new CommandRoutes(served, services.commands());
+    AdminRoutes admin =
+        new AdminRoutes(served, services.admin(), services.members(), services.tokens());
+    return List.of(
+        Route.of("POST /v1/submit", WRITE, commands::submit).takes("node"),
+        Route.of("POST /v1/read", READ, commands::read).with(WAITS),
+        Route.of("POST /v1/outcome", WRITE, commands::outcome),
+        Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis"),
+        quick("GET /v1/status", READ, () -> ok(served.report().json())),
+        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin().cluster().json())),
+        blocking("GET /v1/log", READ, admin::log)
+            .takes("from", "waitMillis")
+            .with(SHOWS_ALL_KEYS, WAITS),
+        Route.of("GET /v1/events", READ, (request, _) -> completedFuture(page.events(request)))
+            .takes("after", "follow", "node", "record")
+            .with(SHOWS_ALL_KEYS),
+        quick("GET /v1/members", READ, () -> ok(services.members().list().json())),
+        blocking("POST /v1/members", OPERATE, admin::changeMembers),
+        Route.of("POST /v1/leader/transfer", OPERATE, admin::transfer),
+        quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens().list().json())),
+        blocking("POST /v1/tokens", OPERATE, admin::createToken),
+        blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
+        blocking("POST /v1/block", BREAK, (request, _) -> admin.changeLinks(request, true)),
+        blocking("POST /v1/unblock", BREAK, (request, _) -> admin.changeLinks(request, false)));
+  }
+
+  /// Tools look for the metrics and the health of an etcd on the ports for clients.
+  private List<Route> monitoring() {
+    Route metrics = blocking("GET /metrics", READ, this::metrics).takesAny();
+    StoreService store = services.store();
+    return store == null
+        ? List.of(metrics)
+        : List.of(
+            metrics,
+            Route.of("GET /health", READ, new HealthProbe(served, store, services.admin())::probe)
+                .takesAny());
+  }
+
+  /// A port for monitoring is often open to more hosts than the other ports, so it has few routes.
+  Routes forMonitoring(AccessControl access) {
+    List<Route> table = new ArrayList<>(monitoring());
+    table.add(unknown("/metrics and /health"));
+    return new Router(table, access, served::hosts);
+  }
+
+  /// The page that shows the cluster, the routes that it uses, and the routes for tools.
+  Routes forOperators(AccessControl access) {
+    Login login = new Login(access, page::page);
+    ToolRoutes tools = new ToolRoutes(served);
+    FaultControl faults = served.faults();
+    List<Route> table = new ArrayList<>(own());
+    table.removeIf(route -> OF_THE_PAGE.stream().noneMatch(route.pattern()::endsWith));
+    table.addAll(
+        List.of(
+            blocking("GET /", null, login::show).takesAny(),
+            blocking("POST /", null, login::submit).takesAny(),
+            tool("/block", BREAK, (request, _) -> tools.changeLinks(request, true)),
+            tool("/unblock", BREAK, (request, _) -> tools.changeLinks(request, false)),
+            tool(
+                "/disk",
+                BREAK,
+                (request, _) -> MachineRoutes.disk(request, faults.machine().disk())),
+            tool(
+                "/clock",
+                BREAK,
+                (request, _) -> MachineRoutes.clock(request, faults.machine().clock())),
+            tool("/status", READ, (_, _) -> ok(served.report().json())),
+            tool("/metrics", READ, this::metrics),
+            tool("/test", null, (_, _) -> line(204, "")),
+            tool("/livez", null, (_, _) -> tools.live()),
+            tool("/readyz", null, (_, _) -> tools.ready()),
+            unknown(
+                "/, /block, /unblock, /disk, /clock, /test, /status, /metrics, /livez, /readyz, "
+                    + String.join(", ", OF_THE_PAGE))));
+    return new Router(table, access, served::hosts);
+  }
+
+  /// A route for which GET and POST have the same effect, so that `curl http://HOST:9090/block`
+  /// works. `/disk` and `/clock` only show the state if there are no parameters.
+  private static Route tool(String path, @Nullable ClientRole role, Route.Steps steps) {
+    Route.Steps checked =
+        (request, caller) -> {
+          if (!List.of("GET", "HEAD", "POST").contains(request.method())) {
+            return line(405, "unknown method; use GET or POST");
+          }
+          boolean changes = role == BREAK && (path.endsWith("block") || !request.query().isEmpty());
+          return changes && request.method().equals("HEAD")
+              ? line(405, "HEAD cannot change anything; use GET or POST for " + path)
+              : steps.answer(request, caller);
+        };
+    return blocking("* " + path, role, checked).takesAny().with(TEXT);
+  }
+
+  private static Route quick(String pattern, ClientRole role, Supplier<RouteResponse> answer) {
+    return Route.of(pattern, role, (_, _) -> completedFuture(answer.get()));
+  }
+
+  private static Route unknown() {
+    return Route.of(
+            "* *",
+            READ,
+            (request, _) -> {
+              throw RequestException.noRoute(request.route());
+            })
+        .takesAny();
+  }
+
+  private static Route unknown(String paths) {
+    return quick("* *", READ, () -> line(404, "there is no such path; the paths are " + paths))
+        .takesAny()
+        .with(TEXT);
+  }
+
+  /// The first request loads a library, which may take long.
+  private RouteResponse metrics(RouteRequest request, Caller caller) {
+    try {
+      return new RouteResponse(200, NodeMetrics.CONTENT_TYPE, metrics.text());
+    } catch (IOException e) {
+      return line(500, "the metrics cannot be written: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.raftctl.server;
+
+import static io.raftctl.server.http.HttpProblems.line;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import java.util.List;
+
+/// The routes for tools and probes on the operators' port. Most answer with one line of text.
+record ToolRoutes(ServedNode served) {
+  /// `/block` and `/unblock`. The names that `/v1/block` takes are refused, because the client may
+  /// mean another node. Other parameters are ignored, as in release 0.1.0.
+  RouteResponse changeLinks(RouteRequest request, boolean cuts) {
+    for (String name : List.of("node", "from", "to")) {
+      if (request.query().containsKey(name)) {
+        throw new RequestException(
+            ErrorCode.INVALID,
+            "%s has no parameter '%s', and acts on this node only".formatted(request.path(), name),
+            "use POST /v1" + request.path());
+      }
+    }
+    var _ = served.faults().change(null, cuts);
+    return line(204, "");
+  }
+
+  /// Whether the node has not halted. A halted node must be restarted.
+  RouteResponse live() {
+    String halted = served.node().halted();
+    return halted == null ? line(200, "ok") : line(503, "halted: " + halted);
+  }
+
+  /// Whether the node knows a leader, and has applied all that was committed at its start. A
+  /// rolling restart may then stop the next node.
+  RouteResponse ready() {
+    NodeStatus status = served.node().status();
+    if (served.node().halted() != null) {
+      return live();
+    }
+    if (status.leader() == null) {
+      String damage = status.damage().any() ? "; " + status.damage().text() : "";
+      return line(503, "no leader is known" + damage);
+    }
+    if (!served.node().hasCaughtUpOnce()) {
+      return line(
+          503,
+          "node %s leads, and this node is catching up: it has applied %d entries"
+              .formatted(status.leader(), status.appliedIndex()));
+    }
+    String disk = status.diskFull() ? "; the disk of this node is full" : "";
+    String memory = status.memoryFull() ? "; the memory of this node is full or at its quota" : "";
+    return line(200, "ok, node " + status.leader() + " leads" + disk + memory);
+  }
+}

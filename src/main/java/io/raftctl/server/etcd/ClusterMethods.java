@@ -1,0 +1,173 @@
+package io.raftctl.server.etcd;
+
+import static io.raftctl.security.ClientRole.OPERATE;
+import static io.raftctl.security.ClientRole.READ;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.node.Answer;
+import io.raftctl.proto.etcd.ClusterGrpc;
+import io.raftctl.proto.etcd.Member;
+import io.raftctl.proto.etcd.MemberAddResponse;
+import io.raftctl.proto.etcd.MemberListResponse;
+import io.raftctl.proto.etcd.MemberPromoteResponse;
+import io.raftctl.proto.etcd.MemberRemoveResponse;
+import io.raftctl.proto.etcd.MemberUpdateResponse;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.MemberRequest;
+import io.raftctl.service.admin.MemberService;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// The methods that list and change the members. Clients use the list to find the nodes.
+///
+/// Replies have the header of the node that was asked: `etcdctl` waits until that node lists a new
+/// member.
+///
+/// @param scheme the scheme of the nodes' addresses, `http` or `https`
+public record ClusterMethods(
+    ServedNode served,
+    MemberService service,
+    LeaderForwarder leader,
+    EtcdLink link,
+    KnownAttributes attributes,
+    EtcdIds ids,
+    String scheme) {
+  /// Shorter than the time limit of `etcdctl`, so that it shows why a learner is not promoted.
+  private static final Duration CHANGE_MAX = Duration.ofSeconds(4);
+
+  public List<RpcMethod<?, ?>> all() {
+    return List.of(
+        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), READ, (_, _) -> list()),
+        change(
+            ClusterGrpc.getMemberAddMethod(),
+            (add, now) -> now.add(now.nextId(), add.getPeerURLsList(), add.getIsLearner()),
+            done ->
+                MemberAddResponse.newBuilder()
+                    .setMember(member(done.add().firstKey(), !done.vote()))
+                    .addAllMembers(members())
+                    .build()),
+        change(
+            ClusterGrpc.getMemberRemoveMethod(),
+            (remove, now) -> now.remove(remove.getID()),
+            _ -> MemberRemoveResponse.newBuilder().addAllMembers(members()).build()),
+        change(
+            ClusterGrpc.getMemberUpdateMethod(),
+            (update, now) -> notRunning(now.move(update.getID(), update.getPeerURLsList())),
+            _ -> MemberUpdateResponse.newBuilder().addAllMembers(members()).build()),
+        change(
+            ClusterGrpc.getMemberPromoteMethod(),
+            (promote, now) -> now.promote(promote.getID()),
+            _ -> MemberPromoteResponse.newBuilder().addAllMembers(members()).build()));
+  }
+
+  private MemberListResponse list() {
+    attributes.refresh();
+    return MemberListResponse.newBuilder()
+        .setHeader(ids.header(0))
+        .addAllMembers(members())
+        .build();
+  }
+
+  private List<Member> members() {
+    Configuration members = served.node().status().members();
+    return members.members().stream()
+        .map(node -> member(node, members.staysLearner(node)))
+        .toList();
+  }
+
+  private Member member(NodeId node, boolean isLearner) {
+    MemberAttributes known = attributes.of(node);
+    Member.Builder member =
+        Member.newBuilder()
+            .setID(EtcdIds.ofMember(node))
+            .setName(known.name())
+            .addAllClientURLs(known.clientUrls())
+            .setIsLearner(isLearner);
+    Address address = served.addressOf(node);
+    if (address != null) {
+      member.addPeerURLs(scheme + "://" + address);
+    }
+    return member.build();
+  }
+
+  /// A method whose message travels to the leader, because only the leader knows the newest
+  /// members.
+  ///
+  /// @param decode makes the change on the leader; may wait
+  /// @param encode makes the reply after the change, without its header
+  private <Q, A extends Message> RpcMethod<Q, A> change(
+      MethodDescriptor<Q, A> method,
+      BiFunction<Q, MemberChange, MemberRequest> decode,
+      Function<MemberRequest, A> encode) {
+    return RpcMethod.unary(
+        method,
+        OPERATE,
+        (caller, message) ->
+            leader
+                .<A>write(
+                    caller.withWriteId(null),
+                    onLeader(now -> decode.apply(message, now), encode),
+                    to -> link.send(to, method, message))
+                .thenApply(this::withHeader));
+  }
+
+  private <A> LeaderForwarder.Local<A> onLeader(
+      Function<MemberChange, MemberRequest> decode, Function<MemberRequest, A> encode) {
+    return (timeout, reply, failed) ->
+        Thread.ofVirtual()
+            .name("members")
+            .start(
+                () -> {
+                  try {
+                    // Before the change, because a leader that has removed itself has no time to
+                    // ask.
+                    attributes.refresh();
+                    MemberRequest request = decode.apply(new MemberChange(served));
+                    Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
+                    switch (service.attempt(request, limit)) {
+                      case Answer.Done _ -> reply.complete(encode.apply(request));
+                      case Answer.Denied _ -> throw EtcdError.MEMBERS_NOT_READY.toException();
+                      case Answer.Unavailable _ when !request.promote().isEmpty() ->
+                          throw EtcdError.LEARNER_NOT_READY.toException();
+                      case Answer other -> failed.accept(other);
+                    }
+                  } catch (RequestException problem) {
+                    EtcdError error = EtcdError.MEMBERS_NOT_READY;
+                    boolean isAsInEtcd = problem.code() == ErrorCode.DENIED;
+                    reply.completeExceptionally(
+                        isAsInEtcd ? error.toException() : error.toException(problem.message()));
+                  } catch (InterruptedException | RuntimeException failure) {
+                    reply.completeExceptionally(failure);
+                  }
+                });
+  }
+
+  @SuppressWarnings("unchecked") // A builder creates messages of the same type.
+  private <A extends Message> A withHeader(A reply) {
+    FieldDescriptor header = reply.getDescriptorForType().findFieldByName("header");
+    return (A) reply.toBuilder().setField(header, ids.header(0)).build();
+  }
+
+  /// @throws StatusRuntimeException if the member runs, and would keep its old address
+  private MemberRequest notRunning(MemberRequest move) {
+    try {
+      service.requireNoMove(move);
+      return move;
+    } catch (RequestException refusal) {
+      throw EtcdError.MEMBER_RUNS.toException(
+          refusal.message() + "; stop it, update it, and start it with the new URL");
+    }
+  }
+}

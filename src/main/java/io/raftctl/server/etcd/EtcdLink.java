@@ -1,0 +1,150 @@
+package io.raftctl.server.etcd;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.proto.etcd.CompactionRequest;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.LeaseGrantRequest;
+import io.raftctl.proto.etcd.LeaseGrpc;
+import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
+import io.raftctl.proto.etcd.LeaseLeasesRequest;
+import io.raftctl.proto.etcd.LeaseRevokeRequest;
+import io.raftctl.proto.etcd.LeaseStatus;
+import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
+import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.server.grpc.CallHeaders;
+import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.server.grpc.PeerChannels;
+import io.raftctl.service.LeaderForwarder.Forwarding;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.LeaseService;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.transport.grpc.IoThread;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Passes requests on to the leader in the protocol of etcd, which nodes of every release with
+/// revisions understand.
+public final class EtcdLink implements LeaderLink {
+  private final ServedNode served;
+  private final PeerChannels channels;
+  private final PutBatches batches;
+
+  public EtcdLink(ServedNode served, PeerChannels channels, IoThread io) {
+    this.served = served;
+    this.channels = channels;
+    this.batches = new PutBatches((to, puts) -> send(to, RelayGrpc.getPutsMethod(), puts), io);
+  }
+
+  @Override
+  public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
+    return switch (request) {
+      case Request.Put put when PutBatches.takes(to, put) ->
+          batches.add(to, ForwardedMessages.put(put));
+      case Request.Put put ->
+          send(to, KVGrpc.getPutMethod(), ForwardedMessages.put(put))
+              .thenApply(ForwardedMessages::result);
+      case Request.Range range ->
+          send(to, KVGrpc.getRangeMethod(), ForwardedMessages.range(range))
+              .thenApply(ForwardedMessages::result);
+      case Request.DeleteRange delete ->
+          send(to, KVGrpc.getDeleteRangeMethod(), ForwardedMessages.delete(delete))
+              .thenApply(ForwardedMessages::result);
+      case Request.Txn txn ->
+          send(to, KVGrpc.getTxnMethod(), ForwardedMessages.txn(txn))
+              .thenApply(ForwardedMessages::result);
+      case Request.Compact(long revision) ->
+          send(
+                  to,
+                  KVGrpc.getCompactMethod(),
+                  CompactionRequest.newBuilder().setRevision(revision).build())
+              .thenApply(reply -> new Result.Compact(reply.getHeader().getRevision()));
+      case Request.LeaseGrant(long id, long seconds) ->
+          send(
+                  to,
+                  LeaseGrpc.getLeaseGrantMethod(),
+                  LeaseGrantRequest.newBuilder().setID(id).setTTL(seconds).build())
+              .thenApply(
+                  it ->
+                      new Result.LeaseGrant(it.getHeader().getRevision(), it.getID(), it.getTTL()));
+      case Request.LeaseRevoke(long id) ->
+          send(
+                  to,
+                  LeaseGrpc.getLeaseRevokeMethod(),
+                  LeaseRevokeRequest.newBuilder().setID(id).build())
+              .thenApply(reply -> new Result.LeaseRevoke(reply.getHeader().getRevision()));
+      case Request.LeaseTimes _ -> throw new AssertionError("only a leader records times");
+    };
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
+    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+    return send(to, LeaseGrpc.getLeaseKeepAliveMethod(), request)
+        .thenApply(
+            reply -> {
+              long seconds = reply.getTTL();
+              long revision = reply.getHeader().getRevision();
+              return new LeaseService.State(
+                  revision, lease, seconds, seconds == 0 ? -1 : seconds, List.of());
+            });
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.State> timeToLive(
+      Forwarding to, long lease, boolean withKeys) {
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(withKeys).build();
+    return send(to, LeaseGrpc.getLeaseTimeToLiveMethod(), request)
+        .thenApply(
+            reply ->
+                new LeaseService.State(
+                    reply.getHeader().getRevision(),
+                    lease,
+                    reply.getGrantedTTL(),
+                    reply.getTTL(),
+                    reply.getKeysList().stream().map(StoreRequests::bytes).toList()));
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.Listing> leases(Forwarding to) {
+    return send(to, LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
+        .thenApply(
+            reply ->
+                new LeaseService.Listing(
+                    reply.getHeader().getRevision(),
+                    reply.getLeasesList().stream().map(LeaseStatus::getID).toList()));
+  }
+
+  /// Sends a call to the leader at most once, as a [io.raftctl.service.LeaderForwarder.Remote]. If
+  /// this node has cut its link to the leader, nothing is sent.
+  <Q, A> CompletableFuture<A> send(Forwarding to, MethodDescriptor<Q, A> method, Q request) {
+    Address leader = served.addressOf(to.leader());
+    if (leader == null || served.faults().cutsTo(to.leader())) {
+      return CompletableFuture.failedFuture(unsent());
+    }
+    Metadata headers = CallHeaders.passingOn(to.caller());
+    return channels
+        .call(leader, method, request, headers, to.caller().timeout(), false)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure)));
+  }
+
+  private static Throwable problem(Throwable failure) {
+    return switch (RequestException.unwrap(failure)) {
+      case PeerChannels.NoAnswerException silence ->
+          silence.sent() ? Refusal.CONNECTION_LOST.exception() : unsent();
+      case StatusRuntimeException refusal -> GrpcProblems.decode(refusal);
+      default -> failure;
+    };
+  }
+
+  private static RequestException unsent() {
+    return new RequestException(ErrorCode.UNAVAILABLE, "the leader cannot be reached", "try again");
+  }
+}

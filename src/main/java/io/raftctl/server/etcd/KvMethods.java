@@ -1,0 +1,153 @@
+package io.raftctl.server.etcd;
+
+import static io.raftctl.security.ClientRole.READ;
+import static io.raftctl.security.ClientRole.WRITE;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.proto.etcd.CompactionRequest;
+import io.raftctl.proto.etcd.CompactionResponse;
+import io.raftctl.proto.etcd.DeleteRangeRequest;
+import io.raftctl.proto.etcd.DeleteRangeResponse;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.PutResponse;
+import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.proto.etcd.RangeResponse;
+import io.raftctl.proto.etcd.TxnRequest;
+import io.raftctl.proto.etcd.TxnResponse;
+import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.PutBatchReply;
+import io.raftctl.proto.v1.PutOutcome;
+import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.transport.grpc.NodeRefusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The methods that read and write keys, and the relay, which takes many puts in one call.
+///
+/// @param requestBytesMax the largest write
+public record KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
+  /// etcd's server takes messages that are larger than the largest write by this much.
+  private static final int MESSAGE_BYTES_MORE = 512 << 10;
+
+  /// A transaction needs the role `WRITE` only if it may write.
+  public List<RpcMethod<?, ?>> all() {
+    return List.of(
+        RpcMethod.unary(KVGrpc.getRangeMethod(), READ, this::range),
+        RpcMethod.unary(KVGrpc.getPutMethod(), WRITE, this::put),
+        RpcMethod.unary(KVGrpc.getDeleteRangeMethod(), WRITE, this::delete),
+        RpcMethod.unary(KVGrpc.getTxnMethod(), READ, this::txn),
+        RpcMethod.unary(KVGrpc.getCompactMethod(), WRITE, this::compact),
+        RpcMethod.unary(RelayGrpc.getPutsMethod(), WRITE, this::puts));
+  }
+
+  private CompletableFuture<RangeResponse> range(Caller caller, RangeRequest message) {
+    Request range = StoreRequests.range(message);
+    return (message.getSerializable()
+            ? store.readStale(caller, range, Result.Range.class)
+            : store.execute(caller, range, Result.Range.class))
+        .thenApply(result -> StoreReplies.range(ids.header(result.revision()), result));
+  }
+
+  private CompletableFuture<PutResponse> put(Caller caller, PutRequest message) {
+    requireSmall(message);
+    return store
+        .execute(caller, StoreRequests.put(message), Result.Put.class)
+        .thenApply(result -> StoreReplies.put(ids.header(result.revision()), result));
+  }
+
+  private CompletableFuture<DeleteRangeResponse> delete(Caller caller, DeleteRangeRequest message) {
+    requireSmall(message);
+    return store
+        .execute(caller, StoreRequests.delete(message), Result.DeleteRange.class)
+        .thenApply(result -> StoreReplies.delete(ids.header(result.revision()), result));
+  }
+
+  private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest message) {
+    Request.Txn txn = StoreRequests.txn(message);
+    if (!txn.isReadOnly()) {
+      requireSmall(message);
+    }
+    return (acceptsStaleReads(message)
+            ? store.readStale(caller, txn, Result.Txn.class)
+            : store.execute(caller, txn, Result.Txn.class))
+        .thenApply(result -> StoreReplies.txn(ids.header(result.revision()), result));
+  }
+
+  /// Whether the transaction consists only of reads that accept stale keys.
+  private static boolean acceptsStaleReads(TxnRequest message) {
+    return message.getSuccessCount() + message.getFailureCount() > 0
+        && Stream.concat(message.getSuccessList().stream(), message.getFailureList().stream())
+            .allMatch(it -> it.hasRequestRange() && it.getRequestRange().getSerializable());
+  }
+
+  private CompletableFuture<CompactionResponse> compact(Caller caller, CompactionRequest message) {
+    return store
+        .execute(caller, new Request.Compact(message.getRevision()), Result.Compact.class)
+        .thenApply(
+            done -> CompactionResponse.newBuilder().setHeader(ids.header(done.revision())).build());
+  }
+
+  /// The store would refuse the write too, but etcd has another error for such a message.
+  private void requireSmall(Message message) {
+    int bytes = message.getSerializedSize();
+    int bytesMax = requestBytesMax + MESSAGE_BYTES_MORE;
+    if (bytes > bytesMax) {
+      throw Status.RESOURCE_EXHAUSTED
+          .withDescription(
+              "grpc: received message larger than max (%d vs. %d)".formatted(bytes, bytesMax))
+          .asRuntimeException();
+    }
+  }
+
+  /// Answers the puts that another node has passed on together ([PutBatches]).
+  private CompletableFuture<PutBatchReply> puts(Caller caller, PutBatch batch) {
+    List<PutRequest> puts = batch.getPutsList();
+    if (puts.isEmpty()
+        || puts.size() > PutBatches.PUTS_MAX
+        || puts.stream().anyMatch(PutRequest::getPrevKv)) {
+      String rule = "a batch has 1 to " + PutBatches.PUTS_MAX + " puts, and none with prev_kv";
+      throw new RequestException(ErrorCode.INVALID, rule, "use KV.Put");
+    }
+    Caller withoutId = caller.withWriteId(null);
+    List<CompletableFuture<PutOutcome>> outcomes = new ArrayList<>(puts.size());
+    for (PutRequest put : puts) {
+      outcomes.add(
+          store.execute(withoutId, StoreRequests.put(put), Result.Put.class).handle(this::outcome));
+    }
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            _ ->
+                PutBatchReply.newBuilder()
+                    .addAllOutcomes(outcomes.stream().map(CompletableFuture::join).toList())
+                    .build());
+  }
+
+  private PutOutcome outcome(Result.Put result, @Nullable Throwable failure) {
+    if (failure == null) {
+      PutResponse reply = StoreReplies.put(ids.header(result.revision()), result);
+      return PutOutcome.newBuilder().setReply(reply).build();
+    }
+    StatusRuntimeException error = GrpcProblems.encode(failure, Entrance.ETCD);
+    return PutOutcome.newBuilder()
+        .setStatus(error.getStatus().getCode().value())
+        .setDescription(Objects.toString(error.getStatus().getDescription(), ""))
+        .setCode(NodeRefusal.code(error))
+        .build();
+  }
+}

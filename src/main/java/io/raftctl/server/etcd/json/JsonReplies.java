@@ -1,0 +1,146 @@
+package io.raftctl.server.etcd.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.server.http.RouteResponse;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.Writer;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the replies of a method, and makes the HTTP response. A stream has a line for each reply.
+final class JsonReplies<A extends Message> implements ReplyStream<A> {
+  /// A stream pauses while this many replies wait for the client.
+  private static final int WAITING_MAX = 8;
+
+  /// A line of a stream. Its text is made right before it is sent, because it may be very long.
+  private interface Line {
+    /// Writes the whole line at once, so that it is one chunk of HTTP, as in etcd.
+    void writeTo(OutputStream body) throws IOException;
+  }
+
+  private static final Line END = _ -> {};
+
+  private final boolean isStream;
+  private final CompletableFuture<RouteResponse> response = new CompletableFuture<>();
+
+  /// The lines that are not sent yet, and [#END].
+  private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>();
+
+  private volatile @Nullable RequestStream<?> requests;
+  private volatile boolean hasEnded;
+
+  /// @param isStream whether the method may send several replies
+  JsonReplies(boolean isStream) {
+    this.isStream = isStream;
+  }
+
+  /// Passes all requests to the method, and returns the response to them.
+  <Q> CompletableFuture<RouteResponse> call(RpcMethod<Q, A> method, Caller caller, List<Q> all) {
+    try {
+      RequestStream<Q> opened = method.handler().open(caller, this);
+      requests = opened;
+      all.forEach(opened::onRequest);
+      opened.onLastRequest();
+    } catch (RuntimeException refusal) {
+      end(refusal);
+    }
+    return response;
+  }
+
+  /// Tells the method that the client is gone.
+  void cancel() {
+    hasEnded = true;
+    lines.add(END);
+    RequestStream<?> opened = requests;
+    if (opened != null) {
+      opened.onCancel();
+    }
+  }
+
+  /// All requests are there from the beginning.
+  @Override
+  public void requestNext() {}
+
+  @Override
+  public boolean isReady() {
+    return lines.size() < WAITING_MAX;
+  }
+
+  @Override
+  public void send(A reply) {
+    if (hasEnded) {
+      return;
+    }
+    if (isStream) {
+      lines.add(body -> writeResult(reply, body));
+      respondWithLines(200);
+    } else {
+      response.complete(JsonReply.of(reply));
+    }
+  }
+
+  @Override
+  public void end(@Nullable Throwable failure) {
+    if (hasEnded) {
+      return;
+    }
+    hasEnded = true;
+    Status status =
+        failure == null ? Status.OK : GrpcProblems.encode(failure, Entrance.HTTP).getStatus();
+    if (isStream) {
+      if (failure != null) {
+        lines.add(body -> body.write(JsonErrors.line(status).getBytes(UTF_8)));
+      }
+      lines.add(END);
+      respondWithLines(JsonErrors.httpStatus(status.getCode()));
+    } else if (failure != null) {
+      response.complete(JsonErrors.response(status));
+    }
+  }
+
+  private static void writeResult(Message result, OutputStream body) throws IOException {
+    // Base64 makes values a third longer.
+    ByteArrayOutputStream line = new ByteArrayOutputStream(result.getSerializedSize() / 2 * 3);
+    Writer text = JsonReply.writer(line);
+    text.write("{\"result\":");
+    JsonMessages.print(result, text);
+    text.append("}\n").flush();
+    line.writeTo(body);
+  }
+
+  private void respondWithLines(int status) {
+    if (!response.isDone()) {
+      response.complete(RouteResponse.streamed(status, "application/json", this::writeLines));
+    }
+  }
+
+  private void writeLines(OutputStream target) throws IOException {
+    try {
+      for (Line line = lines.take(); !line.equals(END); line = lines.take()) {
+        line.writeTo(target);
+        RequestStream<?> opened = requests;
+        if (lines.isEmpty() && opened != null) {
+          opened.onReady();
+        }
+      }
+    } catch (InterruptedException e) {
+      throw new IOException("interrupted", e);
+    } finally {
+      cancel();
+    }
+  }
+}

@@ -1,8 +1,0 @@
-package io.raftctl.server.fault;
-
-/// The requested faults of a node's disk and clock.
-public record MachineFaults(DiskFaults disk, ShiftedClock clock) {
-  public MachineFaults() {
-    this(new DiskFaults(), new ShiftedClock());
-  }
-}

@@ -1,0 +1,128 @@
+package io.raftctl.server.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.raftctl.api.RequestId;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.Entrance;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes the headers of gRPC that describe a [Caller].
+///
+/// | header | |
+/// |---|---|
+/// | `authorization` | an access token |
+/// | `raftctl-session` | any text that no other client uses, for the id of a write |
+/// | `raftctl-seq` | the number of the write in its session, from 1 |
+/// | `raftctl-passed-on` | another node has passed the call on |
+/// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
+/// | `hasleader` | see [LeaderRequirement] |
+public final class CallHeaders {
+  private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
+  private static final Metadata.Key<String> SESSION = text("raftctl-session");
+  private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
+  private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
+  private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
+  private static final Metadata.Key<byte[]> PREFIX =
+      Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private CallHeaders() {}
+
+  private static Metadata.Key<String> text(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
+    SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
+    boolean isLocal =
+        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress peer
+            && peer.getAddress().isLoopbackAddress();
+    return new Credentials(
+        io.raftctl.transport.grpc.Caller.name(session),
+        Credentials.token(headers.get(AUTHORIZATION)),
+        session != null || isLocal);
+  }
+
+  static boolean requiresLeader(Metadata headers) {
+    return "true".equals(headers.get(HAS_LEADER));
+  }
+
+  /// The caller with the choices of the current call. Only the methods of etcd take them from
+  /// headers.
+  static Caller read(Caller admitted, Metadata headers) {
+    if (admitted.entrance() == Entrance.RAFTCTL) {
+      return admitted;
+    }
+    Caller caller = admitted.withWriteId(writeId(headers));
+    Deadline deadline = Context.current().getDeadline();
+    long leftNanos =
+        deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    if (leftNanos < caller.timeout().toNanos()) {
+      caller = caller.withTimeout(Duration.ofNanos(leftNanos));
+    }
+    if (!headers.containsKey(PASSED_ON)) {
+      return caller;
+    }
+    byte[] prefix = headers.get(PREFIX);
+    return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
+  }
+
+  /// The headers with which a node passes on the call of a client.
+  public static Metadata passingOn(Caller client) {
+    Metadata headers = new Metadata();
+    headers.put(PASSED_ON, "1");
+    headers.put(PREFIX, client.permissions().prefix().getBytes(UTF_8));
+    RequestId id = client.writeId();
+    if (id != null) {
+      headers.put(SESSION, HexFormat.of().toHexDigits(id.session()));
+      headers.put(SEQUENCE, Long.toString(id.sequence()));
+    }
+    return headers;
+  }
+
+  private static @Nullable RequestId writeId(Metadata headers) {
+    String session = headers.get(SESSION);
+    String sequence = headers.get(SEQUENCE);
+    if (session == null && sequence == null) {
+      return null;
+    }
+    if (session == null
+        || session.isEmpty()
+        || sequence == null
+        || !sequence.matches("0*[1-9][0-9]{0,17}")) {
+      throw Status.INVALID_ARGUMENT
+          .withDescription(
+              "send both raftctl-session and raftctl-seq; raftctl-seq is a number from 1")
+          .asRuntimeException();
+    }
+    // 16 hexadecimal digits are the number itself, as `raftctl outcome` takes it.
+    long number =
+        session.matches("[0-9a-f]{16}") ? Long.parseUnsignedLong(session, 16) : hash(session);
+    return new RequestId(number, Long.parseLong(sequence));
+  }
+
+  /// A number for a name. All nodes compute the same one.
+  public static long hash(String name) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8));
+      return ByteBuffer.wrap(digest).getLong();
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every Java has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.raftctl.server.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.security.ClientRole;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.RequestStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Serves [RpcMethod]s on one port: it makes a [Caller] from the headers of each call, and a status
+/// from each problem.
+public final class GrpcEntrance {
+  private final AccessControl access;
+  private final LeaderRequirement requirement;
+
+  public GrpcEntrance(AccessControl access, LeaderRequirement requirement) {
+    this.access = access;
+    this.requirement = requirement;
+  }
+
+  /// The services of the methods. gRPC answers their other methods with `UNIMPLEMENTED`.
+  public List<ServerServiceDefinition> bind(List<RpcMethod<?, ?>> methods, Entrance entrance) {
+    Map<String, List<RpcMethod<?, ?>>> services = new LinkedHashMap<>();
+    for (RpcMethod<?, ?> method : methods) {
+      services
+          .computeIfAbsent(method.descriptor().getServiceName(), _ -> new ArrayList<>())
+          .add(method);
+    }
+    List<ServerServiceDefinition> bound = new ArrayList<>();
+    services.forEach(
+        (name, own) -> {
+          ServiceDescriptor.Builder described =
+              ServiceDescriptor.newBuilder(name)
+                  .setSchemaDescriptor(own.getFirst().descriptor().getSchemaDescriptor());
+          own.forEach(method -> described.addMethod(method.descriptor()));
+          ServerServiceDefinition.Builder service =
+              ServerServiceDefinition.builder(described.build());
+          own.forEach(method -> service.addMethod(definition(method, entrance)));
+          bound.add(service.build());
+        });
+    return bound;
+  }
+
+  /// A service with handlers of its own, for all clients that the port admits.
+  ///
+  /// @param isForNodes whether only nodes call it. They have certificates, so tokens are ignored
+  public ServerServiceDefinition guard(ServerServiceDefinition service, boolean isForNodes) {
+    return ServerInterceptors.intercept(
+        service,
+        new ServerInterceptor() {
+          @Override
+          public <Q, A> ServerCall.Listener<Q> interceptCall(
+              ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            try {
+              Credentials client =
+                  CallHeaders.credentials(call, isForNodes ? new Metadata() : headers);
+              var _ = access.admit(client, ClientRole.READ, Entrance.RAFTCTL);
+            } catch (RequestException refusal) {
+              new Replies<>(call, Entrance.RAFTCTL).end(refusal);
+              return new ServerCall.Listener<>() {};
+            }
+            return next.startCall(call, headers);
+          }
+        });
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> definition(
+      RpcMethod<Q, A> method, Entrance entrance) {
+    return ServerMethodDefinition.create(
+        method.descriptor(), (call, headers) -> start(method, entrance, call, headers));
+  }
+
+  private <Q, A> ServerCall.Listener<Q> start(
+      RpcMethod<Q, A> method, Entrance entrance, ServerCall<Q, A> call, Metadata headers) {
+    Replies<A> replies = new Replies<>(call, entrance);
+    try {
+      Credentials client = CallHeaders.credentials(call, headers);
+      Caller caller = CallHeaders.read(access.admit(client, method.role(), entrance), headers);
+      boolean needsLeader = CallHeaders.requiresLeader(headers);
+      if (needsLeader) {
+        requirement.check();
+      }
+      RequestStream<Q> requests = method.handler().open(caller, replies);
+      if (needsLeader && !method.descriptor().getType().serverSendsOneMessage()) {
+        requirement.add(replies);
+      }
+      call.request(1);
+      return new Listener<>(
+          requests, replies, request -> method.logAct(access, client, caller, request));
+    } catch (RuntimeException refusal) {
+      replies.end(refusal);
+      return new ServerCall.Listener<>() {};
+    }
+  }
+
+  /// Passes the events of a call on. Only the thread that serves the sockets calls it.
+  private final class Listener<Q> extends ServerCall.Listener<Q> {
+    private final RequestStream<Q> requests;
+    private final Replies<?> replies;
+    private final Consumer<Q> log;
+
+    Listener(RequestStream<Q> requests, Replies<?> replies, Consumer<Q> log) {
+      this.requests = requests;
+      this.replies = replies;
+      this.log = log;
+    }
+
+    @Override
+    public void onMessage(Q request) {
+      try {
+        log.accept(request);
+        requests.onRequest(request);
+      } catch (RuntimeException refusal) {
+        replies.end(refusal);
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      try {
+        if (!replies.hasEnded) {
+          requests.onLastRequest();
+        }
+      } catch (RuntimeException refusal) {
+        replies.end(refusal);
+      }
+    }
+
+    @Override
+    public void onReady() {
+      requests.onReady();
+    }
+
+    @Override
+    public void onCancel() {
+      replies.abandon();
+      onComplete();
+    }
+
+    /// The stream may not know of the end, if an exception or the [LeaderRequirement] caused it.
+    @Override
+    public void onComplete() {
+      requirement.remove(replies);
+      requests.onCancel();
+    }
+  }
+
+  private static final class Replies<A> implements ReplyStream<A> {
+    private final ServerCall<?, A> call;
+    private final Entrance entrance;
+    private boolean hasHeaders;
+    private volatile boolean hasEnded;
+
+    Replies(ServerCall<?, A> call, Entrance entrance) {
+      this.call = call;
+      this.entrance = entrance;
+    }
+
+    @Override
+    public boolean isReady() {
+      return call.isReady();
+    }
+
+    @Override
+    public void requestNext() {
+      call.request(1);
+    }
+
+    @Override
+    public synchronized void send(A reply) {
+      if (hasEnded) {
+        return;
+      }
+      if (!hasHeaders) {
+        hasHeaders = true;
+        call.sendHeaders(new Metadata());
+      }
+      call.sendMessage(reply);
+    }
+
+    @Override
+    public synchronized void end(@Nullable Throwable failure) {
+      if (hasEnded) {
+        return;
+      }
+      hasEnded = true;
+      if (failure == null) {
+        call.close(Status.OK, new Metadata());
+      } else {
+        StatusRuntimeException error = GrpcProblems.encode(failure, entrance);
+        call.close(
+            error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+      }
+    }
+
+    synchronized void abandon() {
+      hasEnded = true;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.raftctl.server.grpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.transport.grpc.NodeRefusal;
+import java.util.Objects;
+
+/// Converts problems to statuses of gRPC, and the statuses of other nodes back.
+public final class GrpcProblems {
+  /// The code in [NodeRefusal] of an error of etcd.
+  private static final String ETCD = "etcd";
+
+  private static final String ETCD_PREFIX = "etcdserver: ";
+
+  private static final Metadata.Key<byte[]> HINT =
+      Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private GrpcProblems() {}
+
+  /// @param failure a problem, or a status that an entrance has made itself
+  public static StatusRuntimeException encode(Throwable failure, Entrance entrance) {
+    if (RequestException.unwrap(failure) instanceof StatusRuntimeException made) {
+      return made;
+    }
+    RequestException problem = RequestException.of(failure);
+    Refusal refusal = problem.refusal();
+    if (refusal != null && entrance != Entrance.RAFTCTL) {
+      return ofEtcd(code(refusal), problem.reason());
+    }
+    Status status = code(problem.code()).toStatus().withDescription(problem.problem().line());
+    StatusRuntimeException error = NodeRefusal.refusal(status, problem.code().text());
+    Objects.requireNonNull(error.getTrailers()).put(HINT, problem.hint().getBytes(UTF_8));
+    return error;
+  }
+
+  /// An error of etcd. Its clients recognize it by the code and the text.
+  public static StatusRuntimeException ofEtcd(Status.Code code, String text) {
+    return NodeRefusal.refusal(code.toStatus().withDescription(ETCD_PREFIX + text), ETCD);
+  }
+
+  /// Reads the refusal of another node ([NodeRefusal#is]).
+  ///
+  /// @return a [RequestException], or the same status if it is an error of etcd without a [Refusal]
+  public static RuntimeException decode(StatusRuntimeException error) {
+    String line = String.valueOf(error.getStatus().getDescription());
+    String code = NodeRefusal.code(error);
+    if (code.equals(ETCD)) {
+      String reason = line.substring(line.startsWith(ETCD_PREFIX) ? ETCD_PREFIX.length() : 0);
+      for (Refusal refusal : Refusal.values()) {
+        if (reason.equals(refusal.text()) || reason.startsWith(refusal.text() + ": ")) {
+          return refusal.exception(reason);
+        }
+      }
+      return error;
+    }
+    Metadata trailers = error.getTrailers();
+    byte[] hint = trailers == null ? null : trailers.get(HINT);
+    // The relay and nodes of earlier releases send only the line.
+    return new RequestException(
+        hint == null
+            ? Problem.of(ErrorCode.of(code), line)
+            : Problem.of(ErrorCode.of(code), line, new String(hint, UTF_8)));
+  }
+
+  private static Status.Code code(ErrorCode code) {
+    return switch (code) {
+      case INVALID, USAGE -> Status.Code.INVALID_ARGUMENT;
+      case DENIED -> Status.Code.PERMISSION_DENIED;
+      case NOT_FOUND -> Status.Code.NOT_FOUND;
+      case CANCELLED, NEGATIVE -> Status.Code.ABORTED;
+      case EXPIRED -> Status.Code.OUT_OF_RANGE;
+      case TOO_LARGE -> Status.Code.RESOURCE_EXHAUSTED;
+      case NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
+      case UNAVAILABLE -> Status.Code.UNAVAILABLE;
+      case INDETERMINATE -> Status.Code.UNKNOWN;
+      case FAILED -> Status.Code.INTERNAL;
+    };
+  }
+
+  private static Status.Code code(Refusal refusal) {
+    return switch (refusal) {
+      case EMPTY_KEY, KEY_NOT_FOUND, VALUE_PROVIDED, LEASE_PROVIDED -> Status.Code.INVALID_ARGUMENT;
+      case TOO_MANY_OPERATIONS, DUPLICATE_KEY -> Status.Code.INVALID_ARGUMENT;
+      case WRITE_ID_USED, REQUEST_TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
+      case COMPACTED, FUTURE_REVISION, LEASE_TTL_TOO_LARGE -> Status.Code.OUT_OF_RANGE;
+      case NO_SPACE -> Status.Code.RESOURCE_EXHAUSTED;
+      case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
+      case LEASE_EXISTS -> Status.Code.FAILED_PRECONDITION;
+      case WATCH_CANCELED -> Status.Code.CANCELLED;
+      case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
+      case NOT_FOR_LEARNERS, NO_LEADER, STOPPED, NOT_CAPABLE -> Status.Code.UNAVAILABLE;
+      case TIMED_OUT, CONNECTION_LOST -> Status.Code.UNAVAILABLE;
+    };
+  }
+}

@@ -1,0 +1,50 @@
+package io.raftctl.server.grpc;
+
+import io.raftctl.node.Node;
+import io.raftctl.service.Background;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.ReplyStream;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Serves clients that require a leader, as in etcd. While this node knows no leader, their calls
+/// are refused. Their streams end when it has known none for some time. The clients then ask
+/// another node. Only the thread that serves the sockets uses it.
+public final class LeaderRequirement {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// Streams end after this many checks in a row without a leader. Most elections take less time.
+  private static final int CHECKS_WITHOUT_LEADER_MAX = 3;
+
+  private final Node node;
+  private final Set<ReplyStream<?>> streams = new HashSet<>();
+  private int checksWithoutLeader;
+
+  public LeaderRequirement(Node node, Background background) {
+    this.node = node;
+    background.every(INTERVAL, this::endStreamsWithoutLeader);
+  }
+
+  void check() {
+    if (node.status().leader() == null) {
+      throw Refusal.NO_LEADER.exception();
+    }
+  }
+
+  void add(ReplyStream<?> stream) {
+    streams.add(stream);
+  }
+
+  void remove(ReplyStream<?> stream) {
+    streams.remove(stream);
+  }
+
+  private void endStreamsWithoutLeader() {
+    checksWithoutLeader = node.status().leader() == null ? checksWithoutLeader + 1 : 0;
+    if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
+      List.copyOf(streams).forEach(stream -> stream.end(Refusal.NO_LEADER.exception()));
+    }
+  }
+}

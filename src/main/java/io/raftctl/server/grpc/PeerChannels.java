@@ -1,0 +1,296 @@
+package io.raftctl.server.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
+import io.raftctl.transport.grpc.Channels;
+import io.raftctl.transport.grpc.IoThread;
+import io.raftctl.transport.grpc.NodeRefusal;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/// Connections to the ports of other nodes. A connection is kept for the next request, because a
+/// new one costs two more round trips. A connection that fails is dropped, because gRPC would treat
+/// its node as down for minutes.
+///
+/// A connection for which this node has shown an earlier certificate is replaced, because the other
+/// node closes it once it no longer trusts the authority of that certificate. Requests use the old
+/// connection until the other node has accepted the new one. If the certificates have expired, no
+/// new connection can be opened, and the old one is the only one that works.
+///
+/// Any thread may call.
+public final class PeerChannels implements AutoCloseable {
+  /// The pause after a failed attempt to replace a connection.
+  private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(1);
+
+  private final IoThread io;
+  private final ConcurrentMap<Address, Kept> kept = new ConcurrentHashMap<>();
+
+  private static final class Kept {
+    private final InetSocketAddress resolved;
+
+    /// The version of the certificate that this node shows ([Channels]).
+    private final int certificate = Channels.certificate();
+
+    private final ManagedChannel channel;
+
+    /// Whether a connection with a newer certificate is being opened, or was refused a moment ago.
+    private final AtomicBoolean renewing = new AtomicBoolean();
+
+    /// The attributes of the connection, once it has carried a request.
+    private volatile Attributes transport = Attributes.EMPTY;
+
+    Kept(IoThread io, InetSocketAddress resolved) {
+      this.resolved = resolved;
+      this.channel = Channels.open(io, resolved);
+    }
+
+    boolean isReady() {
+      return channel.getState(false) == ConnectivityState.READY;
+    }
+  }
+
+  public PeerChannels(IoThread io) {
+    this.io = io;
+  }
+
+  /// No node answered.
+  public static final class NoAnswerException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final transient Status status;
+    private final boolean sent;
+
+    private NoAnswerException(Status status, boolean sent) {
+      super(status.toString(), null, false, false);
+      this.status = status;
+      this.sent = sent;
+    }
+
+    /// The status that gRPC reports.
+    public Status status() {
+      return status;
+    }
+
+    /// Whether the request had left this node, so that the other node may have acted on it. The
+    /// code of gRPC does not show it: it is UNAVAILABLE in both cases.
+    public boolean sent() {
+      return sent;
+    }
+  }
+
+  /// Sends one request to the node at the address, and returns without waiting for its one reply.
+  ///
+  /// A kept connection may have died unnoticed. If it fails before the time limit, the request is
+  /// sent again over a new one, provided that it is repeatable or has not left this node.
+  ///
+  /// @param isRepeatable whether the request may safely arrive twice
+  /// @return fails with a [StatusRuntimeException] if a node refuses ([NodeRefusal]), and with a
+  ///   [NoAnswerException] if no node answers
+  public <Q, A> CompletableFuture<A> call(
+      Address address,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Metadata headers,
+      Duration timeout,
+      boolean isRepeatable) {
+    Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    Call<Q, A> call = new Call<>(address, method, request, headers, deadline, isRepeatable);
+    call.start();
+    return call.result;
+  }
+
+  private final class Call<Q, A> {
+    private final Address address;
+    private final MethodDescriptor<Q, A> method;
+    private final Q request;
+    private final Metadata headers;
+    private final Deadline deadline;
+    private final boolean isRepeatable;
+    private final Departure departure = new Departure();
+    private final CompletableFuture<A> result = new CompletableFuture<>();
+
+    Call(
+        Address address,
+        MethodDescriptor<Q, A> method,
+        Q request,
+        Metadata headers,
+        Deadline deadline,
+        boolean isRepeatable) {
+      this.address = address;
+      this.method = method;
+      this.request = request;
+      this.headers = headers;
+      this.deadline = deadline;
+      this.isRepeatable = isRepeatable;
+    }
+
+    void start() {
+      Kept used = current(address);
+      if (used != null) {
+        send(used, true);
+        return;
+      }
+      Thread.ofVirtual()
+          .name("resolve " + address)
+          .start(
+              () -> {
+                try {
+                  send(open(address), false);
+                } catch (UnknownHostException e) {
+                  Status unknown =
+                      Status.UNAVAILABLE.withDescription("its name cannot be resolved");
+                  result.completeExceptionally(new NoAnswerException(unknown.withCause(e), false));
+                }
+              });
+    }
+
+    private void send(Kept connection, boolean wasKept) {
+      boolean wasReady = connection.isReady();
+      CallOptions options =
+          CallOptions.DEFAULT
+              .withDeadline(deadline)
+              .withStreamTracerFactory(departure)
+              .withMaxInboundMessageSize(Integer.MAX_VALUE);
+      // In the context of a client's call, the end of that call would cancel this one.
+      Context outer = Context.ROOT.attach();
+      try {
+        ClientCall<Q, A> call = connection.channel.newCall(method, options);
+        Metadata copy = new Metadata();
+        copy.merge(headers);
+        call.start(
+            new ClientCall.Listener<>() {
+              @Override
+              public void onMessage(A reply) {
+                connection.transport = departure.transport;
+                result.complete(reply);
+              }
+
+              @Override
+              public void onClose(Status status, Metadata trailers) {
+                if (!result.isDone()) {
+                  failed(status.asRuntimeException(trailers), connection, wasKept, wasReady);
+                }
+              }
+            },
+            copy);
+        call.request(2);
+        call.sendMessage(request);
+        call.halfClose();
+      } finally {
+        Context.ROOT.detach(outer);
+      }
+    }
+
+    /// Drops the connection of a request without an answer. But opening a connection to a distant
+    /// node can take most of the time, so one that was not ready before is kept after a timeout.
+    private void failed(
+        StatusRuntimeException failure, Kept connection, boolean wasKept, boolean wasReady) {
+      if (NodeRefusal.is(failure)) {
+        result.completeExceptionally(failure);
+        return;
+      }
+      boolean isLate = failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+      if (!isLate || wasReady) {
+        giveUp(address, connection);
+      }
+      if (isLate || !wasKept || (departure.seen && !isRepeatable)) {
+        result.completeExceptionally(new NoAnswerException(failure.getStatus(), departure.seen));
+      } else {
+        start();
+      }
+    }
+  }
+
+  /// The kept connection, unless there is none that works. Begins to replace one for which this
+  /// node has shown an earlier certificate.
+  private @Nullable Kept current(Address address) {
+    Kept found = kept.get(address);
+    if (found == null || found.certificate == Channels.certificate()) {
+      return found;
+    }
+    if (!found.isReady()) {
+      giveUp(address, found);
+      return null;
+    }
+    if (found.renewing.compareAndSet(false, true)) {
+      Kept next = new Kept(io, found.resolved);
+      io.execute(() -> replaceWhenReady(address, found, next));
+    }
+    return found;
+  }
+
+  /// If no new connection can be opened, the old one is closed only if this node no longer trusts
+  /// the authority of the other one.
+  private void replaceWhenReady(Address address, Kept old, Kept next) {
+    ConnectivityState now = next.channel.getState(true);
+    if (now == ConnectivityState.IDLE || now == ConnectivityState.CONNECTING) {
+      next.channel.notifyWhenStateChanged(
+          now, () -> io.execute(() -> replaceWhenReady(address, old, next)));
+    } else if (now == ConnectivityState.READY && kept.replace(address, old, next)) {
+      old.channel.shutdown(); // Other requests may be using it.
+    } else {
+      next.channel.shutdownNow();
+      if (Channels.isDistrusted(old.transport)) {
+        giveUp(address, old); // The next request reports the reason.
+      }
+      io.schedule(RENEWAL_PAUSE, () -> old.renewing.set(false));
+    }
+  }
+
+  private Kept open(Address address) throws UnknownHostException {
+    Kept opened = new Kept(io, Channels.resolve(address));
+    Kept other = kept.putIfAbsent(address, opened);
+    if (other == null) {
+      return opened;
+    }
+    opened.channel.shutdownNow();
+    return other;
+  }
+
+  private void giveUp(Address address, Kept connection) {
+    kept.remove(address, connection);
+    connection.channel.shutdown(); // Other requests may be using it.
+  }
+
+  @Override
+  public void close() {
+    kept.values().forEach(it -> it.channel.shutdownNow());
+    kept.clear();
+  }
+
+  /// Records whether a call was handed to an open connection, and to which one.
+  private static final class Departure extends ClientStreamTracer.Factory {
+    private volatile boolean seen;
+    private volatile Attributes transport = Attributes.EMPTY;
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void streamCreated(Attributes connection, Metadata sentHeaders) {
+          transport = connection;
+          seen = true;
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.raftctl.server.grpc;
+
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Role;
+import io.raftctl.proto.v1.StatusReply;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The status of a node as a message.
+final class WireStatus {
+  private WireStatus() {}
+
+  static StatusReply encode(NodeReport report) {
+    NodeReport.Details details = report.details();
+    return StatusReply.newBuilder()
+        .setCluster(details.cluster())
+        .setId(report.id())
+        .setAddress(details.address())
+        .setRole(report.nodeRole().text())
+        .setTerm(report.term())
+        .setLeader(Objects.toString(report.leader(), ""))
+        .setCommitIndex(report.commitIndex())
+        .setAppliedIndex(report.appliedIndex())
+        .setLastIndex(report.lastIndex())
+        .setLastTerm(report.lastTerm())
+        .setBlocked(report.blocked())
+        .addAllBlockedLinks(report.blockedLinks())
+        .setFirstIndex(details.firstIndex())
+        .setSnapshotIndex(details.snapshotIndex())
+        .setProgram(details.program())
+        .setDamage(details.damage())
+        .setDiskFull(details.diskFull())
+        .setMemoryFull(details.memoryFull())
+        .setRejoining(details.awaitedTerms() != null)
+        .addAllAwaitedTerms(Objects.requireNonNullElse(details.awaitedTerms(), List.of()))
+        .addAllMembersWithOldFormats(details.membersWithOldFormats())
+        .setFormats(Objects.requireNonNullElse(details.formats(), 0L).intValue())
+        .addAllUndropped(details.undropped())
+        .setDroppedByFault(details.droppedByFault())
+        .putAllRoundTripMicros(details.roundTripMicros())
+        .setName(details.name())
+        .addAllClientUrls(details.clientUrls())
+        .build();
+  }
+
+  static NodeReport decode(StatusReply reply) {
+    return new NodeReport(
+        reply.getId(),
+        Role.of(reply.getRole()),
+        reply.getTerm(),
+        reply.getLeader().isEmpty() ? null : reply.getLeader(),
+        reply.getCommitIndex(),
+        reply.getAppliedIndex(),
+        reply.getLastIndex(),
+        reply.getLastTerm(),
+        reply.getBlocked(),
+        new TreeSet<>(reply.getBlockedLinksList()),
+        new NodeReport.Details(
+            reply.getCluster(),
+            reply.getAddress(),
+            reply.getFirstIndex(),
+            reply.getSnapshotIndex(),
+            reply.getProgram(),
+            reply.getDamage(),
+            reply.getDiskFull(),
+            reply.getMemoryFull(),
+            reply.getRejoining() ? reply.getAwaitedTermsList() : null,
+            reply.getMembersWithOldFormatsList(),
+            (long) reply.getFormats(),
+            reply.getUndroppedList(),
+            reply.getDroppedByFault(),
+            new TreeMap<>(reply.getRoundTripMicrosMap()),
+            reply.getName(),
+            reply.getClientUrlsList()));
+  }
+}

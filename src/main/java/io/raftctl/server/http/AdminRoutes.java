@@ -1,0 +1,112 @@
+package io.raftctl.server.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.events.EntryJson;
+import io.raftctl.raft.Entry;
+import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientRole;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Limits;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.AdminService;
+import io.raftctl.service.admin.MemberRequest;
+import io.raftctl.service.admin.MemberService;
+import io.raftctl.service.admin.TokenService;
+import io.raftctl.statemachine.token.AccessToken;
+import io.raftctl.transport.Link;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/// The routes for operators on the client port (docs/use/http.md).
+public record AdminRoutes(
+    ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
+  public static RouteResponse ok(JsonObject json) {
+    return RouteResponse.json(200, JsonWriter.string(json));
+  }
+
+  public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
+    JsonRequest json = JsonRequest.parse(request.body(), List.of("target", "timeoutMillis"));
+    return admin
+        .transfer(json.node("target"), json.timeout())
+        .thenApply(target -> ok(new JsonObject(Map.of("target", target))));
+  }
+
+  public RouteResponse changeMembers(RouteRequest request, Caller caller)
+      throws InterruptedException {
+    JsonRequest json =
+        JsonRequest.parse(
+            request.body(), List.of("add", "promote", "remove", "vote", "timeoutMillis"));
+    members.change(
+        MemberRequest.of(
+            json.pairs("add"), json.words("promote"), json.words("remove"), json.flag("vote")),
+        json.timeout());
+    return ok(members.list().json());
+  }
+
+  public RouteResponse createToken(RouteRequest request, Caller caller)
+      throws InterruptedException {
+    JsonRequest json =
+        JsonRequest.parse(
+            request.body(),
+            List.of("hash", "name", "roles", "prefix", "requestId", "timeoutMillis"));
+    AccessToken token;
+    try {
+      List<String> roles =
+          json.words("roles").stream().map(it -> ClientRole.of(it).text()).toList();
+      token = new AccessToken(text(json, "hash"), text(json, "name"), roles, text(json, "prefix"));
+    } catch (IllegalArgumentException e) {
+      throw new RequestException(ErrorCode.INVALID, String.valueOf(e.getMessage()), "");
+    }
+    return ok(tokens.create(withChoices(caller, json), token).json());
+  }
+
+  public RouteResponse revokeToken(RouteRequest request, Caller caller)
+      throws InterruptedException {
+    JsonRequest json =
+        JsonRequest.parse(request.body(), List.of("id", "requestId", "timeoutMillis"));
+    return ok(tokens.revoke(withChoices(caller, json), text(json, "id")).json());
+  }
+
+  private static Caller withChoices(Caller caller, JsonRequest json) {
+    return caller.withWriteId(json.requestId()).withTimeout(json.timeout());
+  }
+
+  private static String text(JsonRequest json, String name) {
+    return Objects.toString(json.string(name), "");
+  }
+
+  public RouteResponse log(RouteRequest request, Caller caller) throws InterruptedException {
+    long from = Objects.requireNonNullElse(request.number("from", 1, Long.MAX_VALUE), 1L);
+    Long waitMillis = request.number("waitMillis", 0, Limits.LOG_WAIT_MAX.toMillis());
+    StringBuilder lines = new StringBuilder();
+    for (Entry entry : admin.log(from, Duration.ofMillis(waitMillis == null ? 0 : waitMillis))) {
+      JsonObject line = EntryJson.of(entry, served.node().applied(entry.index()));
+      lines.append(JsonWriter.string(line)).append('\n');
+    }
+    return new RouteResponse(200, "application/x-ndjson", lines.toString().getBytes(UTF_8));
+  }
+
+  /// Cuts or heals links at the right node: the named one, the sender of the link, or this one.
+  public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
+    JsonRequest json = JsonRequest.parse(request.body(), List.of("node", "from", "to"));
+    NodeId from = json.node("from");
+    NodeId to = json.node("to");
+    NodeId named = json.node("node");
+    if (from == null && to == null) {
+      return ok(admin.changeLinks(named == null ? served.id() : named, null, cuts).json());
+    }
+    if (from == null || to == null || named != null) {
+      throw RequestException.invalid("give either 'node', or 'from' and 'to'");
+    }
+    return ok(
+        admin.changeLinks(from, RequestException.parse(() -> new Link(from, to)), cuts).json());
+  }
+}

@@ -1,0 +1,135 @@
+package io.raftctl.server.http;
+
+import io.raftctl.security.ClientRole;
+import io.raftctl.security.Permissions;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Admission;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.RequestException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the route of a request in the table of a port, checks the client, and calls the route.
+public final class Router implements Routes {
+  private final Map<String, Route> exact = new HashMap<>();
+  private final List<Route> prefixes = new ArrayList<>();
+  private final AccessControl access;
+  private final Supplier<List<String>> hosts;
+  private final Route unknown;
+
+  /// @param table its last route takes the requests that no other one does
+  /// @param hosts the hosts of the nodes, whose pages are not foreign ([RequestOrigin])
+  public Router(List<Route> table, AccessControl access, Supplier<List<String>> hosts) {
+    this.access = access;
+    this.hosts = hosts;
+    this.unknown = table.getLast();
+    for (Route route : table) {
+      if (route.pattern().endsWith("*")) {
+        prefixes.add(route);
+      } else {
+        exact.put(route.pattern(), route);
+      }
+    }
+  }
+
+  private Route find(RouteRequest request) {
+    String anyMethod = "* " + request.path();
+    Route route = exact.getOrDefault(request.route(), exact.get(anyMethod));
+    if (route != null) {
+      return route;
+    }
+    for (Route candidate : prefixes) {
+      String front = candidate.pattern().substring(0, candidate.pattern().length() - 1);
+      if (request.route().startsWith(front) || anyMethod.startsWith(front)) {
+        return candidate;
+      }
+    }
+    return unknown;
+  }
+
+  private Caller admit(Route route, RouteRequest request) {
+    Entrance entrance =
+        route.traits().contains(Route.Trait.STORE) ? Entrance.HTTP : Entrance.RAFTCTL;
+    ClientRole role = route.role();
+    if (role == null) {
+      return new Caller(entrance, new Permissions("anybody", Set.of(), ""), () -> {});
+    }
+    Caller caller = access.admit(request.client(), role, entrance);
+    if (route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)) {
+      Admission.checkAllKeys(caller);
+    }
+    return caller;
+  }
+
+  @Override
+  public @Nullable RouteResponse refuseHead(RouteRequest head) {
+    try {
+      var _ = admit(find(head), head);
+      return null;
+    } catch (RequestException refusal) {
+      return HttpProblems.json(refusal);
+    }
+  }
+
+  @Override
+  public void handle(RouteRequest request, Consumer<RouteResponse> done) {
+    Route route = find(request);
+    Caller caller;
+    try {
+      caller = admit(route, request);
+    } catch (RequestException refusal) {
+      done.accept(HttpProblems.json(refusal));
+      return;
+    }
+    var _ =
+        call(route, request, caller)
+            .thenApply(
+                answer -> {
+                  if (route.traits().contains(Route.Trait.WAITS)) {
+                    caller.checkAgain();
+                  }
+                  return answer.whileAllowed(caller::checkAgain);
+                })
+            .exceptionally(failure -> problem(route, RequestException.of(failure)))
+            .thenAccept(done);
+  }
+
+  private CompletableFuture<RouteResponse> call(Route route, RouteRequest request, Caller caller) {
+    try {
+      ClientRole role = route.role();
+      if (role != null && AccessControl.isAct(role)) {
+        access.logAct(
+            request.client(), caller.permissions(), request.route(), ActDetails.of(request));
+      }
+      if (route.parameters() != null) {
+        request.requireParameters(route.parameters());
+      }
+      boolean mayChange = role == ClientRole.BREAK || !request.route().startsWith("GET ");
+      if (mayChange && request.provenance().foreign(hosts.get())) {
+        throw RequestException.foreignPage();
+      }
+      return route.handler().answer(request, caller);
+    } catch (RuntimeException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+  }
+
+  private static RouteResponse problem(Route route, RequestException problem) {
+    return route.traits().contains(Route.Trait.TEXT)
+        ? HttpProblems.line(problem)
+        : HttpProblems.json(problem);
+  }
+
+  @Override
+  public RouteResponse refusal(Refusal refusal) {
+    return problem(unknown, HttpProblems.of(refusal));
+  }
+}

@@ -1,0 +1,219 @@
+package io.raftctl.service;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientRole;
+import io.raftctl.security.Permissions;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.RequestRules;
+import io.raftctl.store.keyspace.StoreException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a request may reach the node: by the client's permissions, by its size, and by
+/// the room in the store. Every entrance passes here, so a new rule is one change in this file. Any
+/// thread may call.
+///
+/// The methods throw a [RequestException] if the request is refused.
+public final class Admission {
+  private final Node node;
+  private final Map<NodeId, Address> members;
+  private final @Nullable KeyValueStore store;
+  private final int operationsMax;
+  private final int requestBytesMax;
+
+  /// @param members the known addresses
+  /// @param store null if a program is the state machine
+  /// @param operationsMax etcd's limit for the comparisons, or the operations of a branch
+  /// @param requestBytesMax etcd's limit for a write
+  public Admission(
+      Node node,
+      Map<NodeId, Address> members,
+      @Nullable KeyValueStore store,
+      int operationsMax,
+      int requestBytesMax) {
+    this.node = node;
+    this.members = members;
+    this.store = store;
+    this.operationsMax = operationsMax;
+    this.requestBytesMax = requestBytesMax;
+  }
+
+  /// Checks a command for the state machine, in text or as an encoded [Request].
+  void checkCommand(Caller caller, byte[] command) {
+    checkSize(caller, command);
+    boolean hasPrefix = !caller.permissions().prefix().isEmpty();
+    if (store == null && hasPrefix) {
+      throw outsideOfPrefix(caller); // Only a program knows the keys of its commands.
+    }
+    boolean isTyped = store != null && RequestFormat.isRequest(command);
+    Request request = isTyped || hasPrefix ? KeyValueStore.requestOf(command) : null;
+    if (request != null) {
+      checkPrefix(caller, request);
+      if (isTyped) {
+        checkAgainstKeys(caller, request);
+      }
+    }
+  }
+
+  /// Checks the rules that need only the request, so that any node can refuse it.
+  public void checkRequest(Caller caller, Request request) {
+    try {
+      RequestRules.check(request, operationsMax);
+    } catch (StoreException refusal) {
+      throw Refusal.of(refusal).exception();
+    }
+    if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
+      throw Refusal.PERMISSION_DENIED.exception();
+    }
+    checkPrefix(caller, request);
+  }
+
+  public void checkSize(Caller caller, byte[] command) {
+    if (caller.entrance() != Entrance.RAFTCTL && command.length > requestBytesMax) {
+      throw Refusal.REQUEST_TOO_LARGE.exception();
+    }
+    if (command.length > CommandSize.BYTES_MAX) {
+      throw new RequestException(Problem.tooLarge());
+    }
+  }
+
+  private static void checkPrefix(Caller caller, Request request) {
+    // The keys of its lease decide about a revocation.
+    if (!(request instanceof Request.LeaseRevoke) && !request.usesOnly(prefix(caller))) {
+      throw outsideOfPrefix(caller);
+    }
+  }
+
+  public static boolean isReadOnly(Request request) {
+    return request instanceof Request.Range
+        || (request instanceof Request.Txn txn && txn.isReadOnly());
+  }
+
+  /// Checks the rules for a write that depend on the keys. They are checked before each attempt.
+  void checkAgainstKeys(Caller caller, Request request) {
+    checkLeases(
+        caller,
+        request instanceof Request.LeaseRevoke(long id) ? List.of(id) : request.attachedLeases());
+    KeySpace keys = store == null ? null : store.keySpace();
+    long count = keys == null ? 0 : keys.keysAtOnce(request);
+    if (count > KeySpace.KEYS_AT_ONCE_MAX) {
+      // Each node would have to collect them between two heartbeats.
+      String size = "%d keys, and the limit is %d".formatted(count, KeySpace.KEYS_AT_ONCE_MAX);
+      throw new RequestException(
+          new Problem(ErrorCode.INVALID, "the request affects " + size, "use several requests"),
+          Refusal.REQUEST_TOO_LARGE,
+          "request is too large: it affects " + size + "; use several requests");
+    }
+  }
+
+  /// A client with a prefix may use a lease if all keys of the lease begin with the prefix.
+  /// Otherwise it could end the lease, or attach a key because of which other clients can no longer
+  /// renew it.
+  ///
+  /// Only a leader that has caught up knows all keys of a lease. A key that another client attaches
+  /// after this check does not count.
+  public void checkLeases(Caller caller, List<Long> leases) {
+    Permissions client = caller.permissions();
+    if (store == null || leases.isEmpty() || client.prefix().isEmpty()) {
+      return;
+    }
+    NodeStatus now = node.status();
+    if (!now.leads()) {
+      throw RequestException.notLeader(now.leader(), members);
+    }
+    if (!node.hasCaughtUp()) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE,
+          "this leader may lack the latest entries, so it may not know all keys of the lease",
+          "try again");
+    }
+    KeySpace keys = store.keySpace();
+    if (keys != null && !keys.leasesAreWithin(prefix(caller), leases)) {
+      throw denied(
+          caller,
+          "%s may only use leases whose keys all begin with '%s'"
+              .formatted(client.holder(), client.prefix()),
+          "'raftctl lease grant' makes a new lease");
+    }
+  }
+
+  /// Whether a list shows a lease to a client. A client with a prefix sees only leases of its own
+  /// keys. A lease without keys may be for the next key of any client.
+  public static boolean mayList(Caller caller, Lease lease) {
+    Bytes prefix = prefix(caller);
+    return prefix.isEmpty() || (!lease.keys().isEmpty() && lease.isWithin(prefix));
+  }
+
+  public static boolean mayRead(Caller caller, KeyRange keys) {
+    return keys.isWithin(prefix(caller));
+  }
+
+  public static void checkRead(Caller caller, KeyRange keys) {
+    if (!mayRead(caller, keys)) {
+      throw outsideOfPrefix(caller);
+    }
+  }
+
+  /// Checks a request whose answer may contain any key or command of the cluster.
+  public static void checkAllKeys(Caller caller) {
+    Permissions client = caller.permissions();
+    if (!client.prefix().isEmpty()) {
+      throw new RequestException(
+          ErrorCode.DENIED,
+          "%s may only use keys that begin with '%s', and this shows all keys"
+              .formatted(client.holder(), client.prefix()),
+          "use a token without --prefix");
+    }
+  }
+
+  /// Checks a stream, or a request that needs the leader. As in etcd, a learner refuses those.
+  public void checkVoter(Caller caller) {
+    NodeStatus now = node.status();
+    if (caller.entrance() == Entrance.ETCD && now.members().staysLearner(now.id())) {
+      throw Refusal.NOT_FOR_LEARNERS.exception();
+    }
+  }
+
+  /// Whether this node leads and the quota has no room for a command. Other nodes do not decide
+  /// this, because their keys may be out of date. Once the quota counts as used, the node itself
+  /// refuses commands, and raises its alarm.
+  boolean exceedsQuota(byte[] command) {
+    return store != null
+        && !store.hasRoomFor(command)
+        && node.status().leads()
+        && store.exceedsQuota(command)
+        && store.quotaPermille() < 1000;
+  }
+
+  private static Bytes prefix(Caller caller) {
+    return Bytes.of(caller.permissions().prefix());
+  }
+
+  /// Clients of etcd recognize the refusal by its text, so only raftctl's own get the reason.
+  private static RequestException denied(Caller caller, String message, String hint) {
+    return caller.entrance() == Entrance.RAFTCTL
+        ? new RequestException(ErrorCode.DENIED, message, hint)
+        : Refusal.PERMISSION_DENIED.exception();
+  }
+
+  private static RequestException outsideOfPrefix(Caller caller) {
+    Permissions client = caller.permissions();
+    return denied(
+        caller,
+        "%s may only use keys that begin with '%s'".formatted(client.holder(), client.prefix()),
+        "'raftctl token create' makes tokens for other keys");
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftctl.service;
+
+import io.raftctl.api.RequestId;
+import io.raftctl.security.Permissions;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The client of a request, with the choices that every entrance lets it make.
+///
+/// @param permissions the permissions at the arrival of the request
+/// @param check throws a [RequestException] if the client has lost them since
+/// @param writeId the id that the client has given to its write, or null. Writes with the same id
+///   are applied once, and get the same reply
+public record Caller(
+    Entrance entrance,
+    Permissions permissions,
+    Runnable check,
+    @Nullable RequestId writeId,
+    Duration timeout) {
+  /// The node itself.
+  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.ALL, () -> {});
+
+  public Caller(Entrance entrance, Permissions permissions, Runnable check) {
+    this(entrance, permissions, check, null, entrance.timeout());
+  }
+
+  /// Long requests call this while they run, because a token may be revoked meanwhile.
+  ///
+  /// @throws RequestException if the client may no longer send the request
+  public void checkAgain() {
+    check.run();
+  }
+
+  public Caller withWriteId(@Nullable RequestId id) {
+    return new Caller(entrance, permissions, check, id, timeout);
+  }
+
+  public Caller withTimeout(Duration limit) {
+    return new Caller(entrance, permissions, check, writeId, limit);
+  }
+
+  /// This caller as a node that passes on the request of another client.
+  ///
+  /// @param prefix the prefix of that client's keys. A caller that has a prefix keeps its own
+  public Caller passingOn(String prefix) {
+    Permissions limited =
+        permissions.prefix().isEmpty()
+            ? new Permissions(permissions.holder(), permissions.roles(), prefix)
+            : permissions;
+    return new Caller(Entrance.PASSED_ON, limited, check, writeId, timeout);
+  }
+}

@@ -1,0 +1,171 @@
+package io.raftctl.service;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Node;
+import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.NodeId;
+import io.raftctl.statemachine.exec.ExecMachine;
+import io.raftctl.statemachine.session.RequestHeader;
+import io.raftctl.statemachine.session.RequestState;
+import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.store.ReadableText;
+import io.raftctl.store.keyspace.Request;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the commands of clients to this node. Every write of every entrance reaches the log
+/// through [#propose]. Any thread may call.
+///
+/// A method throws a [RequestException] if [Admission] refuses the command. Otherwise it calls
+/// `done` once, as [Node#submit] does.
+public final class CommandService {
+  private final Node node;
+  private final Map<NodeId, Address> members;
+  private final Admission admission;
+  private final @Nullable ExecMachine program;
+  private final LongSupplier random;
+
+  /// @param members the known addresses
+  /// @param program the program that is the state machine, or null for the built-in one
+  /// @param random draws the ids that clients have not chosen
+  public CommandService(
+      Node node,
+      Map<NodeId, Address> members,
+      Admission admission,
+      @Nullable ExecMachine program,
+      LongSupplier random) {
+    this.node = node;
+    this.members = members;
+    this.admission = admission;
+    this.program = program;
+    this.random = random;
+  }
+
+  /// An id for the request of a client that has given none.
+  public RequestId newId() {
+    return new RequestId(random.getAsLong(), 1);
+  }
+
+  /// The header of a request without `since` ([RequestHeader#since]). It counts as a first try, so
+  /// `since` is the current commit index of this node, which the client could have known.
+  public RequestHeader firstTry(RequestId id) {
+    return RequestHeader.first(id, node.status().commitIndex());
+  }
+
+  /// Submits a command for the state machine.
+  ///
+  /// @param header null if the client cannot repeat the command. No session remembers it then
+  public void submit(
+      Caller caller, @Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
+    check(caller, command);
+    propose(header, command, caller.timeout(), done);
+  }
+
+  /// Checks a command without submitting it.
+  public void check(Caller caller, byte[] command) {
+    admission.checkCommand(caller, command);
+  }
+
+  /// Submits a write of the store that has passed [Admission#checkRequest].
+  ///
+  /// @param command the encoded request
+  public void submit(
+      Caller caller, Request request, byte[] command, Duration timeout, Consumer<Answer> done) {
+    admission.checkAgainstKeys(caller, request);
+    RequestId id = caller.writeId();
+    propose(id == null ? null : firstTry(id), command, timeout, done);
+  }
+
+  private void propose(
+      @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
+    if (admission.exceedsQuota(command)) {
+      done.accept(new Answer.Unavailable("the quota has no room for the command", true));
+    } else if (header == null) {
+      node.submit(new SessionCommand.Plain(newId(), command), timeout, done);
+    } else {
+      node.submit(new SessionCommand.Once(header, command), timeout, done);
+    }
+  }
+
+  /// Answers a command that only reads, without the log.
+  ///
+  /// @param delayed as in [Node#read]
+  public void read(
+      Caller caller,
+      byte[] command,
+      Consistency consistency,
+      Runnable delayed,
+      Consumer<Answer> done) {
+    requireStartedProgram();
+    if (program != null && !program.readable()) {
+      throw new RequestException(
+          ErrorCode.INVALID,
+          "the state machine program does not support reads",
+          "submit it as a command");
+    }
+    check(caller, command);
+    node.read(command, consistency, caller.timeout(), delayed, done);
+  }
+
+  /// The outcome of an earlier request. A result of the store is given as readable text.
+  ///
+  /// @param since `since` of the request, or 0 if unknown
+  /// @param cancels whether a request that has not run is cancelled, so that it never will
+  public CompletableFuture<Answer.Known> outcome(
+      Caller caller, RequestId id, long since, boolean cancels) {
+    CompletableFuture<Answer> outcome = new CompletableFuture<>();
+    if (cancels) {
+      node.submit(new SessionCommand.Cancel(id, since), caller.timeout(), outcome::complete);
+    } else {
+      node.ask(id, since, caller.timeout(), outcome::complete);
+    }
+    return outcome.thenApply(
+        answer -> {
+          if (!(answer instanceof Answer.Known known)) {
+            throw problem(answer).about(id);
+          }
+          return program == null && known.requestState() instanceof RequestState.Applied applied
+              ? new Answer.Known(
+                  known.asOf(),
+                  new RequestState.Applied(applied.at(), ReadableText.reply(applied.reply())))
+              : known;
+        });
+  }
+
+  /// The state with everything that is committed now, for a snapshot.
+  public CompletableFuture<AppliedState> state(Caller caller) {
+    requireStartedProgram();
+    if (program != null && !program.savable()) {
+      throw new RequestException(
+          ErrorCode.INVALID,
+          "the program that is the state machine has no snapshots",
+          "use a program with snapshots (--exec-protocol jsonl, see docs/use/exec.md), or copy the"
+              + " data directory of a stopped node, from which 'raftctl recover' makes a new"
+              + " cluster");
+    }
+    CompletableFuture<AppliedState> state = new CompletableFuture<>();
+    node.state(
+        caller.timeout(), state::complete, failed -> state.completeExceptionally(problem(failed)));
+    return state;
+  }
+
+  private void requireStartedProgram() {
+    if (program != null && program.starting()) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE, "the state machine program has not started", "try again");
+    }
+  }
+
+  /// The problem of a command or a read that was not done.
+  public RequestException problem(Answer outcome) {
+    return RequestException.of(outcome, members);
+  }
+}

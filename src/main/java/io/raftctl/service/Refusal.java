@@ -1,0 +1,103 @@
+package io.raftctl.service;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.store.keyspace.StoreException;
+
+/// The reasons for which a request to the store fails. The texts are those of etcd 3.4, because its
+/// clients recognize errors by them, except where a comment says otherwise.
+public enum Refusal {
+  EMPTY_KEY(ErrorCode.INVALID, "key is not provided"),
+  KEY_NOT_FOUND(ErrorCode.INVALID, "key not found"),
+  VALUE_PROVIDED(ErrorCode.INVALID, "value is provided"),
+  LEASE_PROVIDED(ErrorCode.INVALID, "lease is provided"),
+  TOO_MANY_OPERATIONS(ErrorCode.INVALID, "too many operations in txn request"),
+  DUPLICATE_KEY(ErrorCode.INVALID, "duplicate key given in txn request"),
+
+  /// Etcd itself has no ids for writes.
+  WRITE_ID_USED(
+      ErrorCode.INVALID,
+      "this raftctl-seq was used for another call; give each call of a session its own number"),
+  REQUEST_TOO_LARGE(ErrorCode.TOO_LARGE, "request is too large", "split the value"),
+  COMPACTED(
+      ErrorCode.EXPIRED, "mvcc: required revision has been compacted", "use another revision"),
+  FUTURE_REVISION(
+      ErrorCode.EXPIRED, "mvcc: required revision is a future revision", "use another revision"),
+
+  /// A full disk refuses deletions too.
+  NO_SPACE(
+      ErrorCode.UNAVAILABLE,
+      "mvcc: database space exceeded",
+      "'raftctl status' shows what is full: a disk needs free space on its file system, and memory"
+          + " or the quota needs deletions and a compaction (docs/operate/full-disk.md)"),
+  LEASE_NOT_FOUND(ErrorCode.NOT_FOUND, "requested lease not found", ""),
+  LEASE_EXISTS(ErrorCode.NEGATIVE, "lease already exists", ""),
+  LEASE_TTL_TOO_LARGE(ErrorCode.INVALID, "too large lease TTL"),
+  WATCH_CANCELED(ErrorCode.CANCELLED, "watch canceled", ""),
+  PERMISSION_DENIED(
+      ErrorCode.DENIED, "permission denied", "use another token (docs/operate/security.md)"),
+  NOT_FOR_LEARNERS(ErrorCode.UNAVAILABLE, "rpc not supported for learner", "ask a voter"),
+  NO_LEADER(ErrorCode.UNAVAILABLE, "no leader", "try again"),
+  STOPPED(ErrorCode.UNAVAILABLE, "server stopped", "try again"),
+
+  /// A member runs a release without revisions.
+  NOT_CAPABLE(ErrorCode.UNAVAILABLE, "not capable", "try again"),
+  TIMED_OUT(ErrorCode.INDETERMINATE, "request timed out", "GET shows whether the key was changed"),
+  CONNECTION_LOST(
+      ErrorCode.INDETERMINATE,
+      "request timed out, possibly due to connection lost",
+      "GET shows whether the key was changed");
+
+  private final ErrorCode code;
+  private final String text;
+  private final String hint;
+
+  Refusal(ErrorCode code, String text) {
+    this(code, text, RequestException.HINT_OF_INVALID);
+  }
+
+  Refusal(ErrorCode code, String text, String hint) {
+    this.code = code;
+    this.text = text;
+    this.hint = hint;
+  }
+
+  public String text() {
+    return text;
+  }
+
+  public String hint() {
+    return hint;
+  }
+
+  public RequestException exception() {
+    return exception(text);
+  }
+
+  /// @param reason the text of this refusal, perhaps with more information after a colon
+  public RequestException exception(String reason) {
+    return new RequestException(new Problem(code, reason, hint), this, reason);
+  }
+
+  /// The same refusal, which raftctl's own clients get in other words.
+  RequestException explainedAs(ErrorCode ownCode, String message, String ownHint) {
+    return new RequestException(new Problem(ownCode, message, ownHint), this, text);
+  }
+
+  public static Refusal of(StoreException refusal) {
+    return switch (refusal.code()) {
+      case EMPTY_KEY -> EMPTY_KEY;
+      case VALUE_PROVIDED -> VALUE_PROVIDED;
+      case LEASE_PROVIDED -> LEASE_PROVIDED;
+      case TOO_MANY_OPERATIONS -> TOO_MANY_OPERATIONS;
+      case DUPLICATE_KEY -> DUPLICATE_KEY;
+      case KEY_NOT_FOUND -> KEY_NOT_FOUND;
+      case COMPACTED -> COMPACTED;
+      case FUTURE_REVISION -> FUTURE_REVISION;
+      case LEASE_NOT_FOUND -> LEASE_NOT_FOUND;
+      case LEASE_EXISTS -> LEASE_EXISTS;
+      case LEASE_TTL_TOO_LARGE -> LEASE_TTL_TOO_LARGE;
+      case RESULT_TOO_LARGE -> REQUEST_TOO_LARGE;
+    };
+  }
+}

@@ -1,0 +1,150 @@
+package io.raftctl.service.admin;
+
+import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.Entry;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.ServedNode;
+import io.raftctl.transport.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// Shows the cluster and its log, moves the leadership, and cuts links. A blocked node still
+/// answers, because only its links to peers are cut. Any thread may call.
+public final class AdminService {
+  private static final long LOG_POLL_MILLIS = 20;
+
+  private final ServedNode served;
+  private final Peers peers;
+
+  public AdminService(ServedNode served, Peers peers) {
+    this.served = served;
+    this.peers = peers;
+  }
+
+  /// Asks all nodes for their status at the same time, and waits for the slowest one.
+  ///
+  /// Meanwhile, the others may have elected another leader. So if a node is silent, all that have
+  /// answered are asked once more.
+  public ClusterStatus cluster() {
+    TreeSet<NodeId> others = new TreeSet<>(served.members().keySet());
+    others.remove(served.id());
+    Map<NodeId, Peers.StatusAnswer> answers = askAll(others);
+    if (answers.values().stream().anyMatch(Peers.StatusAnswer::silent)) {
+      others.removeIf(node -> Objects.requireNonNull(answers.get(node)).report() == null);
+      answers.putAll(askAll(others));
+    }
+    // This node's own status is read last, because the others may take seconds to time out.
+    answers.put(served.id(), new Peers.StatusAnswer(served.report(), false));
+
+    List<NodeReport> reports = new ArrayList<>();
+    TreeSet<String> silent = new TreeSet<>();
+    answers.forEach(
+        (node, answer) -> {
+          if (answer.report() != null) {
+            reports.add(answer.report());
+          } else if (answer.silent()) {
+            silent.add(node.value());
+          }
+        });
+    Map<String, String> addresses = new LinkedHashMap<>();
+    served.members().forEach((node, address) -> addresses.put(node.value(), address.toString()));
+    // While this node loads its data, it knows only the addresses of the members.
+    List<String> voters = ServedNode.texts(served.node().status().members().voters());
+    TreeSet<String> voting = new TreeSet<>(voters.isEmpty() ? addresses.keySet() : voters);
+    return ClusterStatus.of(served.cluster(), addresses, new Observation(voting, reports, silent));
+  }
+
+  private Map<NodeId, Peers.StatusAnswer> askAll(Set<NodeId> nodes) {
+    Map<NodeId, CompletableFuture<Peers.StatusAnswer>> asked = new TreeMap<>();
+    nodes.forEach(node -> asked.put(node, Blocking.start(() -> peers.status(node))));
+    Map<NodeId, Peers.StatusAnswer> answers = new TreeMap<>();
+    asked.forEach((node, answer) -> answers.put(node, answer.join()));
+    return answers;
+  }
+
+  /// Whether the disk or the memory of a node is full. Waits for that node.
+  public boolean isFull(NodeId node) {
+    NodeReport report = node.equals(served.id()) ? served.report() : peers.status(node).report();
+    return report != null && (report.details().diskFull() || report.details().memoryFull());
+  }
+
+  /// Transfers the leadership, if this node leads.
+  ///
+  /// @param target the new leader, or null for the voter with the most complete log
+  /// @return the id of the new leader
+  public CompletableFuture<String> transfer(@Nullable NodeId target, Duration timeout) {
+    if (target != null) {
+      var _ = served.requireAddress(target);
+    }
+    CompletableFuture<Answer> outcome = new CompletableFuture<>();
+    served.node().transfer(target, timeout, outcome::complete);
+    return outcome.thenApply(
+        answer ->
+            switch (answer) {
+              case Answer.Done done -> done.reply().text();
+              case Answer.Indeterminate(String reason) ->
+                  throw new RequestException(
+                      ErrorCode.INDETERMINATE, reason, "'raftctl status' shows the leader");
+              default -> throw RequestException.of(answer, served.members());
+            });
+  }
+
+  /// Cuts or heals links at a node, and waits for it.
+  ///
+  /// @param link one direction, or null for all links of the node
+  public BlockedLinks changeLinks(NodeId node, @Nullable Link link, boolean cuts) {
+    return node.equals(served.id())
+        ? served.faults().change(link, cuts)
+        : peers.changeLinks(node, link, cuts);
+  }
+
+  /// Committed entries from an index on, about a megabyte at most.
+  ///
+  /// @param wait how long to wait until that entry is applied
+  public List<Entry> log(long from, Duration wait) throws InterruptedException {
+    Node node = served.node();
+    long deadline = System.nanoTime() + wait.toNanos();
+    while (node.status().appliedIndex() < from && System.nanoTime() < deadline) {
+      Thread.sleep(LOG_POLL_MILLIS);
+    }
+    NodeStatus now = node.status();
+    if (from < now.firstIndex()) {
+      throw new RequestException(
+          ErrorCode.NOT_FOUND,
+          "the log of node %s begins with entry %d; earlier entries are in a snapshot"
+              .formatted(served.id(), now.firstIndex()),
+          "use from=" + now.firstIndex() + " on");
+    }
+    // If the client waits and entry `from` is applied, later entries that are not applied yet are
+    // left for its next request. They do not show yet whether their commands were run.
+    long last =
+        wait.isPositive() && from <= now.appliedIndex() ? now.appliedIndex() : Long.MAX_VALUE;
+    try {
+      return node.committed(from).stream().filter(entry -> entry.index() <= last).toList();
+    } catch (DamagedEntryException e) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE,
+          "the disk of node %s has lost entry %d".formatted(served.id(), e.entry().index()),
+          "ask another node, or try again after the repair");
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.raftctl.service.store;
+
+import io.raftctl.service.Background;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.StoreException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Tells watches which revisions change their keys. The watches read the events themselves from the
+/// history of the store, so nothing is stored for a slow one.
+///
+/// The thread that applies the log only requests a run of [#reportAll], whatever the number of
+/// watches is. Any other thread may call the methods.
+public final class ChangeNotifier {
+  /// Changes that follow each other within this time are reported together. So a busy store does
+  /// not wake a thread for each of them.
+  private static final Duration PAUSE = Duration.ofMillis(1);
+
+  /// The pause after [#UNWATCHED_EVENTS] events in a row that no watch wanted. With the shorter
+  /// one, idle watches would take a tenth of the time of a busy node.
+  private static final Duration LONG_PAUSE = Duration.ofMillis(20);
+
+  private static final int UNWATCHED_EVENTS = 1000;
+
+  private final NodeStore store;
+  private final CompactedHistories histories;
+  private volatile boolean isWatched;
+
+  // The fields below are guarded by this object.
+
+  private final WatchedRanges<Listener> watched = new WatchedRanges<>();
+
+  /// All changes up to this revision are reported.
+  private long reported;
+
+  /// The number of events since the last one that a watch wanted.
+  private long unwatched;
+
+  /// The callbacks of watches whose clients want progress reports.
+  private final Set<Runnable> progressListeners = new LinkedHashSet<>();
+
+  /// The value of `reported` at the last call of these callbacks.
+  private long progressed;
+
+  /// The callbacks of [#whenReported], with their revisions.
+  private final Map<Runnable, Long> awaited = new LinkedHashMap<>();
+
+  /// Learns that keys of its range have changed.
+  @FunctionalInterface
+  public interface Listener {
+    /// Called for each event, in the order of revisions. It must neither block nor use a lock.
+    ///
+    /// @param revision the revision of the event. If events were missed, that of the first one
+    void changed(long revision);
+  }
+
+  /// Runs a task on a thread for long work.
+  @FunctionalInterface
+  public interface Repeater {
+    /// Returns a request to run the task soon. Several requests may lead to a single run.
+    ///
+    /// @param pause the least time from the end of a run to the next run
+    Runnable requestFor(Runnable task, Supplier<Duration> pause);
+  }
+
+  public ChangeNotifier(NodeStore store, Background background, Repeater repeater) {
+    this.store = store;
+    this.histories = new CompactedHistories(store, background);
+    Runnable reports = repeater.requestFor(this::reportAll, this::pause);
+    store.onChange(
+        () -> {
+          histories.changed(isWatched);
+          if (isWatched) {
+            reports.run();
+          }
+        });
+  }
+
+  /// Reports all changes that are applied after this call, and perhaps some earlier ones.
+  public synchronized void add(KeyRange keys, Listener listener) {
+    if (watched.isEmpty()) {
+      isWatched = true;
+      reported = store.keysOrNone().revision();
+      progressed = reported;
+    }
+    watched.add(keys, listener);
+  }
+
+  public synchronized void remove(KeyRange keys, Listener listener) {
+    watched.remove(keys, listener);
+    isWatched = !watched.isEmpty();
+  }
+
+  /// Calls the listener whenever clients of quiet watches need a progress report. A client
+  /// continues a broken watch after the last revision that it knows. So a report is due once the
+  /// last one is in the older half of a history that has been compacted.
+  ///
+  /// @param listener must neither block nor use a lock
+  public synchronized void onProgress(Runnable listener) {
+    progressListeners.add(listener);
+  }
+
+  /// Calls the listener once, when all changes up to a revision are reported to open watches.
+  ///
+  /// @param listener must neither block nor use a lock. It waits for its latest revision only
+  public synchronized void whenReported(long revision, Runnable listener) {
+    if (reported >= revision) {
+      listener.run();
+    } else {
+      awaited.put(listener, revision);
+    }
+  }
+
+  /// Removes a listener of [#onProgress] or [#whenReported].
+  public synchronized void remove(Runnable listener) {
+    progressListeners.remove(listener);
+    awaited.remove(listener);
+  }
+
+  /// The keys in which a watch finds the events of a revision. They are the newest ones, unless a
+  /// compaction has just removed these events.
+  public KeySpace keysFor(long revision) {
+    return histories.keysFor(revision);
+  }
+
+  /// Reports the changes that this node has applied.
+  ///
+  /// @return the revision up to which all changes are reported
+  public synchronized long reportAll() {
+    long newest = store.keysOrNone().revision();
+    while (reported < newest) {
+      long next = reported + 1;
+      KeySpace keys = keysFor(next);
+      try {
+        List<KeyChange> events = keys.events(next);
+        events.forEach(this::report);
+        reported = events.isEmpty() ? keys.revision() : events.getLast().revision();
+      } catch (StoreException compacted) {
+        // Events after `reported` are no longer in the history: a compaction has removed them, or
+        // this node has loaded a snapshot without them.
+        watched.forEach(each -> each.changed(next));
+        reported = keys.revision();
+      }
+    }
+    reportProgress();
+    return reported;
+  }
+
+  private void reportProgress() {
+    long oldest = store.keysOrNone().watchableRevision();
+    if (oldest > 0 && progressed < Math.min(reported, (oldest + reported) / 2)) {
+      progressed = reported;
+      progressListeners.forEach(Runnable::run);
+    }
+    for (var all = awaited.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Runnable, Long> next = all.next();
+      if (next.getValue() <= reported) {
+        next.getKey().run();
+        all.remove();
+      }
+    }
+  }
+
+  private void report(KeyChange event) {
+    unwatched++;
+    watched.forEach(
+        event.pair().key(),
+        listener -> {
+          unwatched = 0;
+          listener.changed(event.revision());
+        });
+  }
+
+  private synchronized Duration pause() {
+    return unwatched < UNWATCHED_EVENTS ? PAUSE : LONG_PAUSE;
+  }
+}

@@ -1,0 +1,256 @@
+package io.raftctl.service.store;
+
+import io.raftctl.api.RequestId;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Node;
+import io.raftctl.service.Admission;
+import io.raftctl.service.Background;
+import io.raftctl.service.Caller;
+import io.raftctl.service.CommandService;
+import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.session.RequestState;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Answers typed requests to the store, on any node. Any thread may call, and no call waits.
+///
+/// A write goes through the log of the leader. A read uses the keys of this node, once the leader
+/// has confirmed that they are current (thesis §6.4). So the keys of a reply never travel between
+/// nodes. A result that is not ready at once arrives on a thread of the [Background], and a problem
+/// on any thread.
+public final class StoreService implements AutoCloseable {
+  /// A read for the revision only. Each revision below 1 means the newest one. This one asks the
+  /// leader for [ReplicatedStore#readAsOfNow], so that writes through other nodes seldom overtake a
+  /// new watch. A leader of release 0.2 takes it for a usual read.
+  private static final Request.Range NEWEST_REVISION =
+      Request.Range.count(KeyRange.key(Bytes.wrap(new byte[1]))).at(Long.MIN_VALUE);
+
+  private final Node node;
+  private final ReplicatedStore store;
+  private final Admission admission;
+  private final CommandService commands;
+  private final LeaderForwarder leader;
+  private final LeaderLink link;
+  private final Background background;
+  private final Executor briefly;
+  private final Executor atLength;
+  private final LeaseService leases;
+  private final WatchService watches;
+
+  public StoreService(
+      Node node,
+      KeyValueStore keys,
+      Admission admission,
+      CommandService commands,
+      LeaderForwarder leader,
+      LeaderLink link,
+      Background background) {
+    this.node = node;
+    this.store = new ReplicatedStore(node, keys, commands);
+    this.admission = admission;
+    this.commands = commands;
+    this.leader = leader;
+    this.link = link;
+    this.background = background;
+    this.briefly = task -> background.brieflyAfter(Duration.ZERO, task);
+    this.atLength = task -> background.after(Duration.ZERO, task);
+    this.leases = new LeaseService(store, admission, leader, link, background);
+    this.watches =
+        new WatchService(
+            store, admission, () -> new WatchStarts(this::newestRevision, leader), background);
+  }
+
+  /// Begins the node's own work: it ends leases, compacts the history, and reports progress.
+  ///
+  /// @param progressInterval how often quiet watches get the newest revision, if they want it
+  public void start(Retention retention, Duration progressInterval) {
+    leases.start();
+    AutoCompaction.start(store, retention, background);
+    background.every(progressInterval, watches::reportProgress);
+  }
+
+  public LeaseService leases() {
+    return leases;
+  }
+
+  public WatchService watches() {
+    return watches;
+  }
+
+  /// The keys as this node knows them; empty, at revision 0, until there are revisions.
+  public KeySpace localKeys() {
+    return store.keysOrNone();
+  }
+
+  /// Reads linearizably, or writes.
+  ///
+  /// @param type the type of the result of this request
+  public <R extends Result> CompletableFuture<R> execute(
+      Caller caller, Request request, Class<R> type) {
+    try {
+      admission.checkRequest(caller, request);
+      return Admission.isReadOnly(request)
+          ? read(caller, request, type)
+          : write(caller, withLeaseId(request), type);
+    } catch (RequestException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+  }
+
+  /// Answers a request that only reads from the keys of this node, which may be old.
+  public <R extends Result> CompletableFuture<R> readStale(
+      Caller caller, Request request, Class<R> type) {
+    KeySpace keys = store.staleKeys();
+    if (keys == null) {
+      return execute(caller, request, type);
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          admission.checkRequest(caller, request);
+          return select(keys, request, type);
+        },
+        executorFor(request));
+  }
+
+  private <R extends Result> CompletableFuture<R> read(
+      Caller caller, Request request, Class<R> type) {
+    if (request.equals(NEWEST_REVISION)) {
+      return newestRevision(caller)
+          .thenApplyAsync(now -> type.cast(new Result.Range(now, List.of(), 0, false)), briefly);
+    }
+    Supplier<CompletableFuture<KeySpace>> current =
+        () ->
+            leader.read(
+                caller,
+                (timeout, keys, failed) -> store.read(timeout, keys::complete, failed),
+                null);
+    // Without revisions, the leader tells whether they are still to come.
+    return (store.keySpace() == null
+            ? newestRevision(caller).thenCompose(_ -> current.get())
+            : current.get())
+        .thenApplyAsync(keys -> select(keys, request, type), executorFor(request));
+  }
+
+  private <R extends Result> R select(KeySpace keys, Request request, Class<R> type) {
+    node.counters().reads.increment();
+    try {
+      return type.cast(keys.apply(request).result());
+    } catch (StoreException refusal) {
+      throw Refusal.of(refusal).exception();
+    }
+  }
+
+  /// The revision of the leader at the arrival of this request. The client needs no permission.
+  private CompletableFuture<Long> newestRevision(Caller caller) {
+    return leader.read(
+        caller,
+        (timeout, revision, failed) ->
+            store.readAsOfNow(timeout, keys -> revision.complete(keys.revision()), failed),
+        to -> {
+          Caller node = Caller.NODE.withTimeout(to.caller().timeout());
+          var asNode = new LeaderForwarder.Forwarding(to.leader(), node, to.hasWaited());
+          return link.execute(asNode, NEWEST_REVISION).thenApply(Result::revision);
+        });
+  }
+
+  /// The id is chosen once, so that each attempt grants the same lease.
+  private Request withLeaseId(Request request) {
+    return request instanceof Request.LeaseGrant(long id, long ttlSeconds) && id == 0
+        ? new Request.LeaseGrant(Math.max(1, commands.newId().session() >>> 1), ttlSeconds)
+        : request;
+  }
+
+  private <R extends Result> CompletableFuture<R> write(
+      Caller caller, Request request, Class<R> type) {
+    byte[] command = RequestFormat.encode(request);
+    admission.checkSize(caller, command);
+    return leader.write(
+        caller,
+        (timeout, result, failed) -> {
+          if (store.keySpace() == null) {
+            failed.accept(store.withoutRevisions());
+            return;
+          }
+          Consumer<Reply> applied =
+              reply -> executorFor(request).execute(() -> finish(request, reply, type, result));
+          commands.submit(
+              caller,
+              request,
+              command,
+              timeout,
+              outcome -> settle(caller, outcome, applied, failed));
+        },
+        to -> link.execute(to, request).thenApply(type::cast));
+  }
+
+  /// A write with an id that finds no room may have been applied while there was room.
+  private void settle(
+      Caller caller, Answer outcome, Consumer<Reply> applied, Consumer<Answer> failed) {
+    RequestId id = caller.writeId();
+    if (outcome instanceof Answer.Done(_, Reply reply)) {
+      applied.accept(reply);
+    } else if (id != null && outcome instanceof Answer.Unavailable(_, boolean isFull) && isFull) {
+      node.ask(
+          id,
+          0,
+          caller.timeout(),
+          earlier -> {
+            if (earlier instanceof Answer.Known(_, RequestState.Applied(_, Reply first))) {
+              applied.accept(first);
+            } else {
+              failed.accept(earlier instanceof Answer.Known ? outcome : earlier);
+            }
+          });
+    } else {
+      failed.accept(outcome);
+    }
+  }
+
+  /// @param reply that of an earlier request if it had the same id. It may then have any type
+  private <R extends Result> void finish(
+      Request request, Reply reply, Class<R> type, CompletableFuture<R> result) {
+    try {
+      R typed = type.cast(Result.of(reply));
+      if (typed instanceof Result.LeaseGrant granted) {
+        leases.changed(granted.id());
+      } else if (request instanceof Request.LeaseRevoke(long id)) {
+        leases.changed(id);
+      }
+      result.complete(typed);
+    } catch (StoreException refusal) {
+      result.completeExceptionally(Refusal.of(refusal).exception());
+    } catch (ClassCastException | IllegalArgumentException otherRequest) {
+      result.completeExceptionally(Refusal.WRITE_ID_USED.exception());
+    }
+  }
+
+  /// The reply to a request for one key is made in constant time.
+  private Executor executorFor(Request request) {
+    return switch (request) {
+      case Request.Range range -> range.keys().isSingleKey() ? briefly : atLength;
+      case Request.DeleteRange _, Request.Txn _ -> atLength;
+      default -> briefly;
+    };
+  }
+
+  /// Ends the checks for expired leases.
+  @Override
+  public void close() {
+    leases.close();
+  }
+}

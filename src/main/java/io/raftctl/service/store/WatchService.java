@@ -1,0 +1,85 @@
+package io.raftctl.service.store;
+
+import io.raftctl.service.Admission;
+import io.raftctl.service.Background;
+import io.raftctl.service.Caller;
+import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestStream;
+import io.raftctl.store.keyspace.KeyRange;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Reports changes of keys. Each node reports the changes that it has applied, so a watch goes on
+/// without a leader. Any thread may call.
+public final class WatchService {
+  private static final long REPLIES_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+
+  private final ReplicatedStore store;
+  private final Admission admission;
+  private final Supplier<WatchStarts> starts;
+  private final Background background;
+  private final ChangeNotifier notifier;
+  private final Set<WatchStream> streams = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  WatchService(
+      ReplicatedStore store,
+      Admission admission,
+      Supplier<WatchStarts> starts,
+      Background background) {
+    this.store = store;
+    this.admission = admission;
+    this.starts = starts;
+    this.background = background;
+    this.notifier =
+        new ChangeNotifier(
+            store, background, (task, pause) -> new RepeatedTask(background, task, pause)::request);
+  }
+
+  /// Opens a stream for any number of watches.
+  public RequestStream<WatchRequest> open(Caller caller, ReplyStream<WatchReply> client) {
+    admission.checkVoter(caller);
+    WatchStream stream =
+        new WatchStream(
+            store,
+            starts.get(),
+            notifier,
+            background,
+            caller,
+            client,
+            this::replyBytesMax,
+            streams::remove);
+    streams.add(stream);
+    return stream;
+  }
+
+  /// The revision after which a watch without a stream begins ([WatchStarts#revision]).
+  public CompletableFuture<Long> start(Caller caller, KeyRange keys) {
+    Admission.checkRead(caller, keys);
+    return starts.get().revision();
+  }
+
+  /// Reads the events of some keys from a revision on. The caller has checked the client's
+  /// permission for them, and must close the reader.
+  public KeyEventReader reader(KeyRange keys, long from) {
+    return new KeyEventReader(notifier, keys, from);
+  }
+
+  /// As in etcd, a client that is late gets much of the history in one reply. But all streams
+  /// together may occupy only a part of the heap, even if no client reads its reply.
+  private long replyBytesMax() {
+    return Math.clamp(
+        REPLIES_BYTES_MAX / Math.max(1, streams.size()),
+        KeyWatch.REPLY_BYTES_MIN,
+        KeyWatch.REPLY_BYTES_MAX);
+  }
+
+  /// Sends the current revision to watches that asked for progress reports, unless they got events
+  /// since the last report.
+  public void reportProgress() {
+    List.copyOf(streams).forEach(WatchStream::reportProgress);
+  }
+}

@@ -1,0 +1,386 @@
+package io.raftctl.service.store;
+
+import io.raftctl.service.Admission;
+import io.raftctl.service.Background;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestStream;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.StoreException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The watches of one stream.
+///
+/// One thread at a time answers requests and sends events ([#turn]). It stops while the client does
+/// not take more replies, so at most one batch of events waits beyond the buffer of the entrance.
+final class WatchStream implements RequestStream<WatchRequest> {
+  /// No more requests are taken from the connection while the waiting ones are larger than this.
+  private static final long WAITING_BYTES_MAX = 1 << 20;
+
+  /// The estimated memory of a waiting request without its content.
+  private static final long REQUEST_BYTES = 100;
+
+  private final ReplicatedStore store;
+  private final WatchStarts starts;
+  private final ChangeNotifier notifier;
+  private final ReplyStream<WatchReply> client;
+  private final LongSupplier replyBytesMax;
+  private final Consumer<WatchStream> onEnd;
+  private final Caller caller;
+  private final RepeatedTask turns;
+
+  /// @param newest the newest revision of the cluster at the arrival of the request; null if the
+  ///   request does not need it
+  private record Arrival(WatchRequest request, @Nullable CompletableFuture<Long> newest) {}
+
+  /// The requests without a reply, in their order.
+  private final Queue<Arrival> requests = new ConcurrentLinkedQueue<>();
+
+  /// The size of these requests.
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  /// The watches that may have events to send, each at most once.
+  private final Queue<KeyWatch> due = new ConcurrentLinkedQueue<>();
+
+  /// Whether the client has sent its last request.
+  private volatile boolean halfClosed;
+
+  private volatile boolean cancelled;
+
+  /// Whether the interval of the progress reports is over.
+  private volatile boolean reportsDue;
+
+  /// Whether a compaction has made progress reports due, also for watches that had events lately.
+  private final AtomicBoolean compactionReportsDue = new AtomicBoolean();
+
+  private final Runnable onProgress = this::reportCompaction;
+  private final Runnable onReported;
+
+  // Only `turn` uses the fields below.
+
+  /// The watches that may report events.
+  private final Map<Long, KeyWatch> watches = new TreeMap<>();
+
+  /// The ids of the watches that a compaction has ended. As in etcd, the client has to cancel such
+  /// a watch before it can use the id again.
+  private final Set<Long> compactedIds = new TreeSet<>();
+
+  /// The ids of the watches that have sent events since the last progress report.
+  private final Set<Long> active = new TreeSet<>();
+
+  private long nextId;
+
+  private boolean progressRequested;
+  private boolean ended;
+
+  /// @param replyBytesMax once a reply has this size, it gets no events of further revisions
+  /// @param onEnd called once, after the last reply
+  WatchStream(
+      ReplicatedStore store,
+      WatchStarts starts,
+      ChangeNotifier notifier,
+      Background background,
+      Caller caller,
+      ReplyStream<WatchReply> client,
+      LongSupplier replyBytesMax,
+      Consumer<WatchStream> onEnd) {
+    this.replyBytesMax = replyBytesMax;
+    this.onEnd = onEnd;
+    this.store = store;
+    this.starts = starts;
+    this.notifier = notifier;
+    this.client = client;
+    this.caller = caller;
+    this.turns = new RepeatedTask(background, this::turn, () -> Duration.ZERO);
+    this.onReported = turns::request;
+  }
+
+  @Override
+  public void onRequest(WatchRequest request) {
+    boolean needsLeader =
+        request instanceof WatchRequest.Create wanted
+            && (isOnlyNew(wanted) || store.staleKeys() == null);
+    CompletableFuture<Long> newest = needsLeader ? starts.revision() : null;
+    requests.add(new Arrival(request, newest));
+    if (newest != null) {
+      var _ = newest.whenComplete((_, _) -> turns.request());
+    }
+    if (waitingBytes.addAndGet(size(request)) <= WAITING_BYTES_MAX) {
+      client.requestNext();
+    }
+    turns.request();
+  }
+
+  /// As in etcd, revision -1 has no events, and counts as compacted only after a compaction.
+  private boolean isOnlyNew(WatchRequest.Create wanted) {
+    long start = wanted.from();
+    return start == 0 || (start == -1 && store.keysOrNone().compactedRevision() == -1);
+  }
+
+  private static long size(WatchRequest request) {
+    return request instanceof WatchRequest.Create(_, KeyRange keys, _, _)
+        ? REQUEST_BYTES + keys.start().length() + keys.end().length()
+        : REQUEST_BYTES;
+  }
+
+  @Override
+  public void onReady() {
+    turns.request();
+  }
+
+  @Override
+  public void onCancel() {
+    cancelled = true;
+    turns.request();
+  }
+
+  /// The watches go on after the last request, because some clients send all requests at once and
+  /// then half-close the stream.
+  @Override
+  public void onLastRequest() {
+    halfClosed = true;
+    turns.request();
+  }
+
+  /// Sends the revision of this node to all watches that asked for it, unless they got events since
+  /// the last call.
+  void reportProgress() {
+    reportsDue = true;
+    turns.request();
+  }
+
+  private void reportCompaction() {
+    compactionReportsDue.set(true);
+    turns.request();
+  }
+
+  private void due(KeyWatch watch) {
+    due.add(watch);
+    turns.request();
+  }
+
+  private void turn() {
+    if (ended) {
+      return;
+    }
+    try {
+      while (canAnswerRequest()) {
+        Arrival arrival = requests.remove();
+        answer(arrival);
+        answered(arrival.request);
+      }
+      boolean reports = progressRequested || reportsDue || compactionReportsDue.get();
+      boolean forAll = reports && compactionReportsDue.getAndSet(false);
+      long revision = reports ? notifier.reportAll() : 0;
+      for (KeyWatch watch = nextDue(); watch != null; watch = nextDue()) {
+        if (watches.get(watch.id()) == watch) {
+          sendEvents(watch);
+        }
+      }
+      if (reports && due.isEmpty() && client.isReady()) {
+        reportProgress(revision, forAll);
+      } else if (forAll) {
+        compactionReportsDue.set(true); // A due watch or the client causes another turn.
+      }
+    } catch (RuntimeException failure) {
+      end();
+      client.end(failure);
+    }
+    if (cancelled && !ended) {
+      end();
+    } else if (!ended && isOver()) {
+      end();
+      // After a normal end, jetcd would tell its listener a second time that the watch is closed.
+      client.end(Refusal.WATCH_CANCELED.exception());
+    }
+  }
+
+  /// Whether nothing is left to send. Each watch of jetcd has a stream of its own, and jetcd
+  /// half-closes it after the request to cancel the watch.
+  private boolean isOver() {
+    return halfClosed && requests.isEmpty() && !progressRequested && watches.isEmpty();
+  }
+
+  /// Open watches go on while a new one waits for the leader.
+  private boolean canAnswerRequest() {
+    Arrival next = requests.peek();
+    return next != null && (next.newest == null || next.newest.isDone()) && client.isReady();
+  }
+
+  /// The next watch that is due, if the client takes a reply.
+  private @Nullable KeyWatch nextDue() {
+    return client.isReady() ? due.poll() : null;
+  }
+
+  private void end() {
+    ended = true;
+    watches.values().forEach(watch -> notifier.remove(watch.keys(), watch));
+    watches.clear();
+    notifier.remove(onProgress);
+    notifier.remove(onReported);
+    onEnd.accept(this);
+  }
+
+  /// Asks for the next request if [#onRequest] has not done so because too many were waiting.
+  private void answered(WatchRequest request) {
+    long size = size(request);
+    long left = waitingBytes.addAndGet(-size);
+    if (left <= WAITING_BYTES_MAX && left + size > WAITING_BYTES_MAX) {
+      client.requestNext();
+    }
+  }
+
+  private void answer(Arrival arrival) {
+    switch (arrival.request) {
+      case WatchRequest.Create wanted -> create(wanted, arrival.newest);
+      case WatchRequest.Cancel(long id) -> cancel(id);
+      case WatchRequest.Progress _ -> progressRequested = true;
+      case WatchRequest.Unknown _ -> {}
+    }
+  }
+
+  private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
+    if (!Admission.mayRead(caller, wanted.keys())) {
+      refuse(WatchReply.Reason.DENIED);
+    } else if (wanted.keys().isEmpty()) {
+      refuse(WatchReply.Reason.EMPTY_RANGE);
+    } else if (wanted.id() != 0 && isUsed(wanted.id())) {
+      refuse(WatchReply.Reason.DUPLICATE_ID);
+    } else {
+      // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
+      begin(wanted, newest == null ? store.keysOrNone().revision() : newest.join());
+    }
+  }
+
+  private void refuse(WatchReply.Reason reason) {
+    client.send(new WatchReply.Refused(store.keysOrNone().revision(), reason));
+  }
+
+  /// @param now the newest revision
+  private void begin(WatchRequest.Create wanted, long now) {
+    long from = isOnlyNew(wanted) ? now + 1 : wanted.from();
+    KeyWatch watch =
+        new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);
+    watches.put(watch.id(), watch);
+    client.send(new WatchReply.Created(watch.id(), now));
+    if (from < 0) {
+      cancelCompacted(watch);
+      return;
+    }
+    if (watch.options().progress()) {
+      notifier.onProgress(onProgress);
+    }
+    notifier.add(wanted.keys(), watch);
+    watch.changed(from);
+  }
+
+  private long id(long wanted) {
+    if (wanted != 0) {
+      return wanted;
+    }
+    while (isUsed(nextId)) {
+      nextId++;
+    }
+    return nextId++;
+  }
+
+  private boolean isUsed(long id) {
+    return watches.containsKey(id) || compactedIds.contains(id);
+  }
+
+  private void cancel(long id) {
+    KeyWatch watch = watches.remove(id);
+    if (watch != null) {
+      notifier.remove(watch.keys(), watch);
+    }
+    if (watch != null || compactedIds.remove(id)) {
+      client.send(new WatchReply.Cancelled(id, store.keysOrNone().revision()));
+    }
+  }
+
+  private void sendEvents(KeyWatch watch) {
+    try {
+      KeyWatch.Batch batch = watch.read(notifier::keysFor, replyBytesMax.getAsLong());
+      if (!batch.events().isEmpty()) {
+        caller.checkAgain();
+        active.add(watch.id());
+        send(watch, batch);
+      }
+    } catch (StoreException compacted) {
+      notifier.remove(watch.keys(), watch);
+      cancelCompacted(watch);
+    }
+  }
+
+  private void cancelCompacted(KeyWatch watch) {
+    watches.remove(watch.id());
+    compactedIds.add(watch.id());
+    long oldest = store.keysOrNone().watchableRevision(watch.position() + 1);
+    client.send(new WatchReply.Compacted(watch.id(), oldest));
+  }
+
+  private void send(KeyWatch watch, KeyWatch.Batch batch) {
+    long compacted = store.keysOrNone().compactedRevision();
+    List<KeyChange> events = new ArrayList<>(batch.events());
+    // As in etcd, the value before the oldest revision is compacted. A new key has no previous
+    // value, even if the same transaction deleted it first.
+    events.replaceAll(
+        event ->
+            watch.options().previous()
+                    && event.revision() > compacted
+                    && event.pair().version() != 1
+                ? event
+                : new KeyChange(event.pair(), null));
+    client.send(
+        new WatchReply.Events(watch.id(), batch.revision(), events, watch.options().fragments()));
+  }
+
+  /// Sends the progress reports that are due.
+  ///
+  /// @param revision all events up to it are sent
+  /// @param forAll whether watches that had events lately get a report too
+  private void reportProgress(long revision, boolean forAll) {
+    caller.checkAgain();
+    if (progressRequested) {
+      answerProgressRequest(revision);
+    }
+    if (reportsDue || forAll) {
+      reportsDue = false;
+      long applied = store.keysOrNone().revision();
+      for (KeyWatch watch : watches.values()) {
+        boolean isDue = forAll || !active.contains(watch.id());
+        if (watch.options().progress() && isDue && watch.position() <= applied) {
+          client.send(new WatchReply.Progress(watch.id(), Math.max(revision, watch.position())));
+        }
+      }
+      active.clear();
+    }
+  }
+
+  /// The answer concerns all watches, so it waits until none of them is ahead of the revision.
+  private void answerProgressRequest(long revision) {
+    long furthest = watches.values().stream().mapToLong(KeyWatch::position).max().orElse(0);
+    if (furthest <= revision) {
+      progressRequested = false;
+      client.send(new WatchReply.Progress(WatchReply.NO_WATCH, revision));
+    } else {
+      notifier.whenReported(furthest, onReported);
+    }
+  }
+}

@@ -1,0 +1,16 @@
+/// The store as its clients see it: keys, leases and watches, whichever node they ask.
+///
+/// ```
+/// StoreService -> CommandService                 writes, on the leader
+///              -> LeaderLink                     writes and leases, from other nodes
+///              -> ReplicatedStore                reads, on any node
+/// LeaseService       -> LeaseRenewal, LeaseExpiry -> LeaseTimes, RecordedTimes
+/// WatchService      -> WatchStream -> KeyWatch <- ChangeNotifier
+/// ```
+///
+/// Read [StoreService] first, [KeyWatch] for watches, and [LeaseTimes] for leases. The keys
+/// themselves are in [io.raftctl.store.keyspace].
+@NullMarked
+package io.raftctl.service.store;
+
+import org.jspecify.annotations.NullMarked;
