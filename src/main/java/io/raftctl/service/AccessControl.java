@@ -39,6 +39,11 @@ public final class AccessControl {
 
   public Permissions check(Credentials client, ClientRole needed) {
     Permissions permissions = permissions(client);
+    requireRole(permissions, needed);
+    return permissions;
+  }
+
+  static void requireRole(Permissions permissions, ClientRole needed) {
     if (!permissions.allow(needed)) {
       throw new RequestException(
           ErrorCode.DENIED,
@@ -46,7 +51,6 @@ public final class AccessControl {
               .formatted(needed.text(), permissions.holder()),
           "use a certificate or a token with --role " + needed.text());
     }
-    return permissions;
   }
 
   /// Whether requests that need this role are acts of an operator.

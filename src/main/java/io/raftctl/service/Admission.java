@@ -111,11 +111,13 @@ public final class Admission {
     long count = keys == null ? 0 : keys.keysAtOnce(request);
     if (count > KeySpace.KEYS_AT_ONCE_MAX) {
       // Each node would have to collect them between two heartbeats.
-      String size = "%d keys, and the limit is %d".formatted(count, KeySpace.KEYS_AT_ONCE_MAX);
+      int max = KeySpace.KEYS_AT_ONCE_MAX;
+      String hint = "use several requests";
       throw new RequestException(
-          new Problem(ErrorCode.INVALID, "the request affects " + size, "use several requests"),
+          new Problem(ErrorCode.INVALID, "the request concerns more than " + max + " keys", hint),
           Refusal.REQUEST_TOO_LARGE,
-          "request is too large: it affects " + size + "; use several requests");
+          "request is too large: it affects %d keys, and the limit is %d; %s"
+              .formatted(count, max, hint));
     }
   }
 
@@ -188,12 +190,17 @@ public final class Admission {
   }
 
   /// Whether this node leads and the quota has no room for a command. Other nodes do not decide
-  /// this, because their keys may be out of date. Once the quota counts as used, the node itself
-  /// refuses commands, and raises its alarm.
+  /// this, because their keys may be out of date.
+  boolean lacksQuota(byte[] command) {
+    return store != null && !store.hasRoomFor(command) && node.status().leads();
+  }
+
+  /// Like [#lacksQuota], for a command that is refused then. The quota may count as used from now
+  /// on. In that case the result is false, because the node itself refuses the command and raises
+  /// its alarm.
   boolean exceedsQuota(byte[] command) {
     return store != null
-        && !store.hasRoomFor(command)
-        && node.status().leads()
+        && lacksQuota(command)
         && store.exceedsQuota(command)
         && store.quotaPermille() < 1000;
   }

@@ -6,9 +6,13 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientRole;
+import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.exec.ExecMachine;
+import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
@@ -65,6 +69,7 @@ public final class CommandService {
   /// @param header null if the client cannot repeat the command. No session remembers it then
   public void submit(
       Caller caller, @Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
+    AccessControl.requireRole(caller.permissions(), ClientRole.WRITE);
     check(caller, command);
     propose(header, command, caller.timeout(), done);
   }
@@ -85,6 +90,29 @@ public final class CommandService {
   }
 
   private void propose(
+      @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
+    if (header == null || !admission.lacksQuota(command)) {
+      proposeWithinQuota(header, command, timeout, done);
+      return;
+    }
+    // An earlier attempt may have been applied while there was room.
+    node.ask(
+        header.id(),
+        header.since(),
+        timeout,
+        earlier -> {
+          if (earlier
+              instanceof Answer.Known(_, RequestState.Applied(LogPosition at, Reply first))) {
+            done.accept(new Answer.Done(new EntryId(at.term(), at.index()), first));
+          } else if (earlier instanceof Answer.Known) {
+            proposeWithinQuota(header, command, timeout, done);
+          } else {
+            done.accept(earlier);
+          }
+        });
+  }
+
+  private void proposeWithinQuota(
       @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
     if (admission.exceedsQuota(command)) {
       done.accept(new Answer.Unavailable("the quota has no room for the command", true));

@@ -222,22 +222,6 @@ public final class KeyValueStore implements StoreMachine {
     return false;
   }
 
-  /// Whether a command would read and change too many keys between two heartbeats. Servers refuse
-  /// it before it enters the log.
-  public boolean usesTooManyKeys(byte[] command) {
-    KeySpace now = space;
-    return RequestFormat.isRequest(command)
-        && now.hasRevisions()
-        && requestOf(command) instanceof Request request
-        && now.keysAtOnce(request) > KeySpace.KEYS_AT_ONCE_MAX;
-  }
-
-  /// Whether a command uses only keys that begin with a prefix.
-  public static boolean usesOnly(String prefix, byte[] command) {
-    Request request = requestOf(command);
-    return request == null || request.usesOnly(Bytes.of(prefix));
-  }
-
   /// The request that uses the same keys as a command, typed or text. Null if the command is not
   /// understood, and so uses no keys.
   public static @Nullable Request requestOf(byte[] command) {

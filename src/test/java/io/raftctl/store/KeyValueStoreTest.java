@@ -271,7 +271,7 @@ class KeyValueStoreTest {
   }
 
   private static boolean usesOnlyA(Request request) {
-    return KeyValueStore.usesOnly("a/", RequestFormat.encode(request));
+    return KeyValueStore.requestOf(RequestFormat.encode(request)).usesOnly(Bytes.of("a/"));
   }
 
   @Test
@@ -471,14 +471,12 @@ class KeyValueStoreTest {
   void transactionOverTooManyKeysIsNoticed() {
     store.beginRevisions();
     Request read = new Request.Txn(List.of(), List.of(Request.Range.of(KeyRange.ALL)), List.of());
-    byte[] command = RequestFormat.encode(read);
     for (int i = 1; i <= KeySpace.KEYS_AT_ONCE_MAX; i++) {
       assertThat(store.apply(i, ("put k" + i + " v").getBytes(UTF_8)).ok()).isTrue();
     }
-    assertThat(store.usesTooManyKeys(command)).isFalse();
+    assertThat(store.keySpace().keysAtOnce(read)).isLessThanOrEqualTo(KeySpace.KEYS_AT_ONCE_MAX);
     assertThat(store.apply(1, "put k v".getBytes(UTF_8)).ok()).isTrue();
-    assertThat(store.usesTooManyKeys(command)).isTrue();
-    assertThat(store.usesTooManyKeys("keys".getBytes(UTF_8))).isFalse();
+    assertThat(store.keySpace().keysAtOnce(read)).isGreaterThan(KeySpace.KEYS_AT_ONCE_MAX);
   }
 
   private static String command(SplittableRandom random) {

@@ -11,6 +11,7 @@ import io.raftctl.proto.legacy.RpcGrpc;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.OutcomeReply;
 import io.raftctl.proto.v1.OutcomeRequest;
+import io.raftctl.security.ClientRole;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.RequestException;
@@ -25,7 +26,7 @@ public record CommandMethods(CommandService commands, IoThread io) {
     return List.of(
         new RpcMethod<>(
             ClientGrpc.getSubmitMethod(),
-            WRITE,
+            ClientRole.READ, // Each command that is no read needs the role WRITE.
             (caller, client) -> new SubmitStream(commands, io, caller, client)),
         RpcMethod.unary(ClientGrpc.getOutcomeMethod(), WRITE, this::outcome),
         RpcMethod.unary(RpcGrpc.getClientRequestMethod(), WRITE, this::clientRequest));

@@ -230,7 +230,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
               Refused.newBuilder()
                   .setReason(problem.problem().line())
                   .setHint(problem.hint())
-                  .setCode(problem.code() == ErrorCode.DENIED ? problem.code().text() : ""));
+                  .setCode(problem.code() == ErrorCode.INVALID ? "" : problem.code().text()));
     };
   }
 

@@ -159,8 +159,10 @@ public final class StoreService implements AutoCloseable {
   private CompletableFuture<Long> newestRevision(Caller caller) {
     return leader.read(
         caller,
-        (timeout, revision, failed) ->
-            store.readAsOfNow(timeout, keys -> revision.complete(keys.revision()), failed),
+        (timeout, revision, failed) -> {
+          node.counters().reads.increment();
+          store.readAsOfNow(timeout, keys -> revision.complete(keys.revision()), failed);
+        },
         to -> {
           Caller node = Caller.NODE.withTimeout(to.caller().timeout());
           var asNode = new LeaderForwarder.Forwarding(to.leader(), node, to.hasWaited());

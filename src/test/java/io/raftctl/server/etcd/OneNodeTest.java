@@ -53,6 +53,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -91,7 +93,15 @@ class OneNodeTest {
     assertThat(one.store.apply(1, ("put " + key + " v").getBytes(UTF_8)).ok()).isTrue();
   }
 
-  /// Clients of etcd then ask another node.
+  /// Clients of etcd then ask another node. The read with which a node asks its leader for the
+  /// newest revision.
+  private static final RangeRequest NEWEST_REVISION =
+      RangeRequest.newBuilder()
+          .setKey(ByteString.copyFrom(new byte[1]))
+          .setRevision(Long.MIN_VALUE)
+          .setCountOnly(true)
+          .build();
+
   @Test
   void learnerAnswersSerializableReadsOnly() {
     put("k");
@@ -256,7 +266,7 @@ class OneNodeTest {
   void waitingWatchesBeginAfterOneRead() throws Exception {
     CompletableFuture<Void> reading = new CompletableFuture<>();
     CompletableFuture<Void> arrived = new CompletableFuture<>();
-    one.node.beforeSubmit = // The first read of the store also submits a request.
+    one.node.beforeState =
         () -> {
           reading.complete(null);
           arrived.join();
@@ -288,7 +298,6 @@ class OneNodeTest {
     try (OneNode follower = OneNode.following(one.address);
         RecordedWatches stream = new RecordedWatches(follower.channel)) {
       follower.store.beginRevisions();
-      compact(1); // Otherwise the first read of the store submits a request.
       CompletableFuture<Void> submitted = new CompletableFuture<>();
       one.node.hold(); // The put needs no reply.
       one.node.beforeSubmit = () -> submitted.complete(null);
@@ -297,7 +306,7 @@ class OneNodeTest {
       stream.send(watch("k").build());
       PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
       var _ = KVGrpc.newFutureStub(follower.channel).put(put);
-      var _ = KVGrpc.newFutureStub(follower.channel).range(GET);
+      var _ = KVGrpc.newFutureStub(follower.channel).range(NEWEST_REVISION);
       Await.until(
           "the later read has reached the leader", () -> one.node.counters().reads.sum() == 2);
       assertThat(submitted).isNotDone();
@@ -323,13 +332,15 @@ class OneNodeTest {
 
   /// Its keys are those of its last snapshot.
   @Test
-  void nodeThatHasNotCaughtUpSinceItsStartUsesTheLeadersKeys() throws Exception {
+  void nodeThatHasNotCaughtUpSinceItsStartAsksTheLeader() throws Exception {
     put("k");
     put("k");
     try (OneNode follower = OneNode.following(one.address);
         RecordedWatches stream = new RecordedWatches(follower.channel)) {
       follower.store.beginRevisions();
       follower.node.caughtUpOnce = false;
+      // The follower has applied the put when the leader confirms its read.
+      follower.node.beforeState = () -> follower.store.apply(1, "put k v".getBytes(UTF_8));
       RangeRequest stale = GET.toBuilder().setSerializable(true).build();
       assertThat(KVGrpc.newBlockingStub(follower.channel).range(stale).getCount()).isOne();
       assertThat(stream.create(watch("k").setStartRevision(2).build()).getHeader().getRevision())
@@ -427,7 +438,7 @@ class OneNodeTest {
   }
 
   @Test
-  void largeTransactionThatIsNestedTooDeepIsRefused() throws Exception {
+  void largeTransactionThatIsNestedTooDeepIsRefused(@TempDir Path folder) throws Exception {
     byte[] txn = new byte[240_000];
     for (int at = 0; at < txn.length; at += 4) {
       int length = txn.length - at - 4;
@@ -436,7 +447,10 @@ class OneNodeTest {
       txn[at + 2] = (byte) (0x80 | length >> 7);
       txn[at + 3] = (byte) (length >> 14);
     }
-    Status end = RawCall.make(one.channel, KVGrpc.getTxnMethod(), txn);
+    Status end;
+    try (ThreeNodes nodes = new ThreeNodes(folder)) {
+      end = RawCall.make(nodes.channels().getFirst(), KVGrpc.getTxnMethod(), txn);
+    }
     assertThat(end.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
     assertThat(end.getDescription())
         .contains("cannot read this request of " + KVGrpc.getTxnMethod().getFullMethodName());

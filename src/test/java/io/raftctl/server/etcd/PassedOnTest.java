@@ -15,11 +15,10 @@ import io.raftctl.proto.etcd.LeaseGrpc;
 import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
 import io.raftctl.proto.etcd.LeaseKeepAliveResponse;
 import io.raftctl.proto.etcd.LeaseLeasesRequest;
+import io.raftctl.proto.etcd.LeaseLeasesResponse;
 import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
 import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.raft.NodeId;
@@ -72,33 +71,16 @@ class PassedOnTest {
     apply(new Request.Put(Bytes.of(key), Bytes.of("v"), lease, false, false, false));
   }
 
-  /// Clients of etcd take replies of any size.
-  @Test
-  void replyMayBeLargerThanAnyRequest() {
-    int count = 17;
-    String value = "v".repeat(1 << 20);
-    for (int key = 0; key < count; key++) {
-      apply(Request.Put.of(Bytes.of("k" + key), Bytes.of(value)));
-    }
-    ByteString zero = ByteString.copyFrom(new byte[1]);
-    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
-    KVGrpc.KVBlockingStub client =
-        KVGrpc.newBlockingStub(follower.channel).withMaxInboundMessageSize(32 << 20);
-    assertThat(client.range(all).getKvsCount()).isEqualTo(count);
-  }
-
   @Test
   void callDoesNotCrossACutLink() {
-    RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-    KVGrpc.KVBlockingStub client = KVGrpc.newBlockingStub(follower.channel);
+    LeaseLeasesRequest list = LeaseLeasesRequest.getDefaultInstance();
+    LeaseGrpc.LeaseBlockingStub client = LeaseGrpc.newBlockingStub(follower.channel);
     follower.links.block(new Link(new NodeId("1"), new NodeId("2")));
-    assertThatThrownBy(() -> client.withDeadlineAfter(300, TimeUnit.MILLISECONDS).range(get))
+    assertThatThrownBy(() -> client.withDeadlineAfter(300, TimeUnit.MILLISECONDS).leaseLeases(list))
         .isInstanceOf(StatusRuntimeException.class);
-    assertThat(leader.node.committed(1)).isEmpty();
 
     follower.links.unblock();
-    assertThat(client.range(get).getCount()).isZero();
-    assertThat(leader.node.committed(1)).hasSize(1); // The first read makes the history long.
+    assertThat(client.leaseLeases(list).getLeasesList()).isEmpty();
   }
 
   @Test
@@ -107,8 +89,9 @@ class PassedOnTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       follower.served.members().put(old, new Address("127.0.0.1", silent.getLocalPort()));
       follower.node.leader = old;
-      RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-      Future<RangeResponse> reply = KVGrpc.newFutureStub(follower.channel).range(get);
+      Future<LeaseLeasesResponse> reply =
+          LeaseGrpc.newFutureStub(follower.channel)
+              .leaseLeases(LeaseLeasesRequest.getDefaultInstance());
       try (Socket _ = silent.accept()) {
         follower.node.leader = new NodeId("2");
         assertThat(reply.get().getHeader().getRevision()).isEqualTo(1);

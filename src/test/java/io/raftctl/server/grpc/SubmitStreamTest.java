@@ -264,9 +264,9 @@ class SubmitStreamTest {
 
   @Test
   void onlyInvalidRequestsOfABatchAreRefused() {
-    send(request(1, "x".repeat((1 << 20) + 1)), request(2, "x".repeat(1 << 20)), request(0, "x"));
+    send(request(1, "x".repeat((3 << 19) + 1)), request(2, "x".repeat(3 << 19)), request(0, "x"));
     assertThat(awaitOutcomes(3))
-        .anyMatch(it -> it.getRefused().getReason().contains("1048576 bytes"))
+        .anyMatch(it -> it.getRefused().getReason().contains("1572864 bytes"))
         .anyMatch(it -> it.getSequence() == 2 && it.getDone().getOk())
         .anyMatch(it -> it.getRefused().getReason().contains("numbered from 1"));
   }
@@ -372,8 +372,8 @@ class SubmitStreamTest {
             () ->
                 RpcGrpc.newBlockingStub(server.channel())
                     .clientRequest(
-                        ClientRequestArgs.newBuilder().setCmd("x".repeat((1 << 20) + 1)).build()))
+                        ClientRequestArgs.newBuilder().setCmd("x".repeat((3 << 19) + 1)).build()))
         .hasMessageContaining("RESOURCE_EXHAUSTED")
-        .hasMessageContaining("1048576 bytes");
+        .hasMessageContaining("1572864 bytes");
   }
 }

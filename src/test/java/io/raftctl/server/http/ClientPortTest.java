@@ -250,10 +250,10 @@ class ClientPortTest {
 
   @Test
   void commandOverTheLimitIsRefusedWithTheLimit() throws Exception {
-    var answer = server.post("/v1/submit", "{\"command\": \"" + "x".repeat(1 << 20) + "y\"}");
+    var answer = server.post("/v1/submit", "{\"command\": \"" + "x".repeat(3 << 19) + "y\"}");
     assertThat(answer.statusCode()).isEqualTo(413);
-    assertThat(answer.body()).contains("too-large").contains("1048576 bytes");
-    assertThat(server.post("/v1/submit", "{\"command\": \"" + "x".repeat(1 << 20) + "\"}"))
+    assertThat(answer.body()).contains("too-large").contains("1572864 bytes");
+    assertThat(server.post("/v1/submit", "{\"command\": \"" + "x".repeat(3 << 19) + "\"}"))
         .matches(it -> it.statusCode() == 200);
   }
 
@@ -274,7 +274,7 @@ class ClientPortTest {
         head.add(line);
       }
       assertThat(head).contains("connection: close");
-      assertThat(in.readLine()).contains("too-large").contains("1048576 bytes");
+      assertThat(in.readLine()).contains("too-large").contains("1572864 bytes");
       socket.close();
       sender.join();
     }
