@@ -2,13 +2,13 @@
 /// it may be, whether there is room, where the leader is, and what may be repeated.
 ///
 /// ```
-///   /v1   stream   Rpc          /kv   /v3   etcd's gRPC   relay         server: decode, encode
-///      \    |     /                \    |      |         /
-///       |   |    |                  store.StoreService --> LeaderForwarder --> the leader's service
-///       v   v    v                      |
-///      CommandService <-----------------+          both ask Admission
-///           |
-///          Node
+/// /v1   stream   Rpc        /kv   /v3   etcd's gRPC   relay       server: decode, encode
+///    \    |     /              \    |      |         /
+///     |   |    |                store.StoreService --> LeaderForwarder --> the leader
+///     v   v    v                    |
+///    CommandService <---------------+         both ask Admission
+///         |
+///        Node
 /// ```
 ///
 /// Read [Admission] first, then [CommandService]. [AccessControl] makes a [Caller] from a client's

@@ -126,7 +126,6 @@ final class Rules {
                     root + ".security.netty..",
                     root + ".transport.grpc..",
                     root + ".server..",
-                    root + ".service..",
                     root + ".client..",
                     root + ".proto..")))
         .should()

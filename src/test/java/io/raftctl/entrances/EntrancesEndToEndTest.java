@@ -31,10 +31,10 @@ class EntrancesEndToEndTest {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
   private static final Path CURRENT = Path.of(System.getProperty("raftctl.jar"));
   private static final Path RECORDED = BASE.resolve("target/entrances.txt");
-  private static final Pattern TOPICS = Pattern.compile(System.getProperty("raftctl.topics", ""));
 
   @TempDir private Path folder;
   private final Table table;
+  private Pattern topics = Pattern.compile(System.getProperty("raftctl.topics", ""));
   private int cellNumber = 70_000_000;
 
   EntrancesEndToEndTest() throws IOException {
@@ -49,6 +49,13 @@ class EntrancesEndToEndTest {
   }
 
   @Test
+  void nodesAnswerTheCommonRequestsAsTheTableSays() throws Exception {
+    topics = Pattern.compile("^(Read a key|Put|Revoke an own lease|Watch from now on)$");
+    check(CURRENT, CURRENT);
+  }
+
+  @Test
+  @LongRun
   void nodesAnswerAsTheTableSays() throws Exception {
     check(CURRENT, CURRENT);
   }
@@ -74,7 +81,7 @@ class EntrancesEndToEndTest {
 
   private void check(Path leaderJar, Path followerJar) throws Exception {
     List<Entry> entries =
-        table.entries().stream().filter(it -> TOPICS.matcher(it.topic().title()).find()).toList();
+        table.entries().stream().filter(it -> topics.matcher(it.topic().title()).find()).toList();
     assertThat(entries).isNotEmpty().noneMatch(entry -> entry.cells().isEmpty());
     TableCluster cluster = new TableCluster(folder);
     try {

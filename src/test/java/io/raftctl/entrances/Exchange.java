@@ -32,7 +32,8 @@ final class Exchange {
   /// The fields whose numbers depend on earlier requests, on time or on the release.
   private static final Pattern CHANGING =
       Pattern.compile(
-          "index|term|asOf|as_of|.*(Index|_index|Term|_term)|leaderSilentMillis|formats"
+          "index|term|asOf|as_of|.*(Index|_index|Term|_term)|"
+              + "leaderSilentMillis|formats"
               + "|hash|dbSize.*");
 
   private static final Pattern REVISION = Pattern.compile("rev|(.*_)?revision|.*Revision");

@@ -8,7 +8,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 
 /// A request as a command of the log. [FieldFormat] has the common parts.
 ///
@@ -146,15 +145,6 @@ public final class RequestFormat {
       flags |= set[bit] ? 1 << bit : 0;
     }
     return flags;
-  }
-
-  /// The leases to which a command may attach keys. Only requests in this format attach keys.
-  public static List<Long> attachedLeases(byte[] command) {
-    try {
-      return isRequest(command) ? decode(command).attachedLeases() : List.of();
-    } catch (IOException e) {
-      return List.of(); // The command will fail in the same way.
-    }
   }
 
   /// Whether a request is accepted when memory is short: it deletes keys or history, it records the
