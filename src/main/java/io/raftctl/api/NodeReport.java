@@ -184,7 +184,7 @@ public record NodeReport(
     json.put("commitIndex", commitIndex);
     json.put("appliedIndex", appliedIndex);
     json.put("lastIndex", lastIndex);
-    json.put("lastTerm", lastTerm);
+    putIf(details.formats != null, "lastTerm", lastTerm, json); // Release 0.1.0 has neither.
     json.put("firstIndex", details.firstIndex);
     json.put("snapshotIndex", details.snapshotIndex);
     putIf(!details.program.isEmpty(), "program", details.program, json);

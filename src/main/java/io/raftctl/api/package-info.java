@@ -1,7 +1,15 @@
-/// The parts of requests and answers that nodes and clients share: the id of a request, the size
-/// limit of its command, the code of its failure, its HTTP connection, and the parsing of the
-/// answer. The package also has other code that both sides need: the list of members, the choice of
-/// an id for a new node, and the atomic replacement of a file.
+/// The types that nodes and clients share. Each record reads and writes its own JSON
+/// (docs/use/http.md).
+///
+/// ```
+/// RequestId, CommandSize, Problem          a request, and why it has failed
+/// NodeReport, ClusterStatus -> Observation the status, and the rule for who leads
+/// Members, TokenList, BlockedLinks         the answers for operators
+/// Exchange -> SingleRequest                one HTTP request to an Address
+/// ```
+///
+/// Read [io.raftctl.api.Problem] first. The package also has other code that both sides need: the
+/// choice of an id for a new node, and the atomic replacement of a file.
 ///
 /// The package imports only `security`, for TLS and access tokens.
 @NullMarked

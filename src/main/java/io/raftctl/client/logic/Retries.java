@@ -131,10 +131,9 @@ public final class Retries {
   public Step searched(LeaderSearch.Result result, long nowNanos) {
     setUp = setUp == null ? Duration.ofNanos(nowNanos - beganNanos) : setUp;
     beginAttempt(nowNanos);
-    return switch (result) {
-      case Found found -> send(found, nowNanos);
-      case LeaderSearch.NotFound none -> failed(new Failure(none.problem(), false), nowNanos);
-    };
+    return result instanceof LeaderSearch.NotFound none
+        ? failed(new Failure(none.problem(), false), nowNanos)
+        : send((Found) result, nowNanos);
   }
 
   private Step send(Found to, long nowNanos) {
