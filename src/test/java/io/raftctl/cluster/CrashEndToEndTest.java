@@ -117,7 +117,7 @@ class CrashEndToEndTest {
           "commands are stuck, or another node leads",
           () -> holdsUncommitted(report(leader)) || !report(leader).leads());
       NodeReport cut = report(leader);
-      if (cut.role().equals("leader") && holdsUncommitted(cut)) {
+      if (cut.leads() && holdsUncommitted(cut)) {
         return;
       }
       cluster.links().heal();
