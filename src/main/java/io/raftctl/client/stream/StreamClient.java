@@ -21,6 +21,7 @@ import io.raftctl.proto.v1.CommandOutcome;
 import io.raftctl.proto.v1.CommandRequest;
 import io.raftctl.proto.v1.Done;
 import io.raftctl.proto.v1.OutcomeBatch;
+import io.raftctl.proto.v1.Refused;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -320,14 +321,7 @@ public final class StreamClient implements AutoCloseable {
     long sequence = outcome.getSequence();
     switch (outcome.getKindCase()) {
       case DONE -> done(sequence, outcome.getDone());
-      case REFUSED -> {
-        String code = outcome.getRefused().getCode();
-        Problem problem =
-            Problem.of(
-                code.isEmpty() ? ErrorCode.INVALID : ErrorCode.of(code),
-                outcome.getRefused().getReason());
-        end(inFlight.remove(sequence), problem);
-      }
+      case REFUSED -> end(inFlight.remove(sequence), problem(outcome.getRefused()));
       case NOT_LEADER -> {
         hint = Address.endpointOrNull(outcome.getNotLeader().getAddress());
         reason = "the node is no longer the leader";
@@ -347,6 +341,15 @@ public final class StreamClient implements AutoCloseable {
       case FORGOTTEN -> forgotten(sequence);
       case KIND_NOT_SET -> doubt(sequence, "the node sent an answer of an unknown kind");
     }
+  }
+
+  /// Earlier releases send the hint only as a part of the reason, and perhaps no code.
+  private static Problem problem(Refused refused) {
+    ErrorCode code =
+        refused.getCode().isEmpty() ? ErrorCode.INVALID : ErrorCode.of(refused.getCode());
+    return refused.getHint().isEmpty()
+        ? Problem.of(code, refused.getReason())
+        : Problem.of(code, refused.getReason(), refused.getHint());
   }
 
   private void done(long sequence, Done done) {

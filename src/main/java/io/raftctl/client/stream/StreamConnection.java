@@ -1,5 +1,7 @@
 package io.raftctl.client.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -40,6 +42,9 @@ final class StreamConnection {
     /// an outcome.
     void onRefused(Problem refusal);
   }
+
+  private static final Metadata.Key<byte[]> HINT =
+      Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private static final int WINDOW_BYTES = 4 << 20;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -149,9 +154,13 @@ final class StreamConnection {
     }
   }
 
-  /// The hint of a node follows the last semicolon.
-  private static Problem refusal(String description) {
-    return Problem.of(ErrorCode.DENIED, description);
+  /// Earlier releases send the hint only as a part of the description.
+  private static Problem denial(Status status, @Nullable Metadata trailers) {
+    byte[] hint = trailers == null ? null : trailers.get(HINT);
+    String line = String.valueOf(status.getDescription());
+    return hint == null
+        ? Problem.of(ErrorCode.DENIED, line)
+        : Problem.of(ErrorCode.DENIED, line, new String(hint, UTF_8));
   }
 
   private final class Observer implements ClientResponseObserver<CommandBatch, OutcomeBatch> {
@@ -183,7 +192,7 @@ final class StreamConnection {
     public void onError(Throwable error) {
       Status status = Status.fromThrowable(error);
       if (status.getCode() == Status.Code.PERMISSION_DENIED) {
-        onLoop(() -> refused(refusal(String.valueOf(status.getDescription()))));
+        onLoop(() -> refused(denial(status, Status.trailersFromThrowable(error))));
         return;
       }
       String detail = status.getDescription() == null ? "" : " " + status.getDescription();

@@ -1,5 +1,8 @@
 package io.raftctl.client.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -16,6 +19,7 @@ import io.raftctl.proto.v1.Forgotten;
 import io.raftctl.proto.v1.Indeterminate;
 import io.raftctl.proto.v1.NotLeader;
 import io.raftctl.proto.v1.OutcomeBatch;
+import io.raftctl.proto.v1.Refused;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -36,12 +40,19 @@ public final class ScriptedStreamNode implements AutoCloseable {
     FORGOTTEN,
     SILENCE,
     BREAK,
+    /// Refuses the request, with a semicolon in the hint.
+    REFUSE,
+    /// Denies the stream, with a semicolon in the hint.
+    DENY_WITH_HINT,
+    /// Denies the stream as an earlier release does.
     DENY
   }
 
   /// @param stream how many streams were opened before this one
   /// @param after the sequence that it must follow
   public record Received(int stream, long session, long sequence, long since, long after) {}
+
+  static final String HINT = "get one; then try again";
 
   private final List<Received> received = new CopyOnWriteArrayList<>();
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
@@ -150,6 +161,19 @@ public final class ScriptedStreamNode implements AutoCloseable {
       case FORGOTTEN -> send(outcome.setForgotten(Forgotten.getDefaultInstance()), outcomes);
       case SILENCE -> {}
       case BREAK -> outcomes.onError(Status.UNAVAILABLE.asException());
+      case REFUSE -> {
+        Refused.Builder refused =
+            Refused.newBuilder().setCode("denied").setReason("no role; " + HINT);
+        send(outcome.setRefused(refused.setHint(HINT)), outcomes);
+      }
+      case DENY_WITH_HINT -> {
+        Metadata trailers = new Metadata();
+        trailers.put(
+            Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER),
+            HINT.getBytes(UTF_8));
+        outcomes.onError(
+            Status.PERMISSION_DENIED.withDescription("no role; " + HINT).asException(trailers));
+      }
       case DENY ->
           outcomes.onError(
               Status.PERMISSION_DENIED.withDescription("no role; get one").asException());

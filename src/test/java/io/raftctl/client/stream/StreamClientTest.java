@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Slow
 class StreamClientTest {
@@ -118,6 +120,16 @@ class StreamClientTest {
                 assertThat(((Outcome.NotApplied) it).problem())
                     .isEqualTo(new Problem(ErrorCode.DENIED, "no role", "get one"));
               });
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REFUSE", "DENY_WITH_HINT"})
+  void hintOfARefusalArrivesWhole(Answer answer) throws IOException {
+    try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> answer);
+        StreamClient client = client(node.endpoint(), TIMEOUT)) {
+      assertThat(((Outcome.NotApplied) outcomes(submit(client, 1)).getFirst()).problem())
+          .isEqualTo(new Problem(ErrorCode.DENIED, "no role", ScriptedStreamNode.HINT));
     }
   }
 
