@@ -17,7 +17,7 @@ final class ClockOffset {
   private final long askedMicros;
   private final long delayMicros;
 
-  /// The clock here is ahead by at least this, because the other machine sent its first time after
+  /// The local clock is ahead by at least this, because the other machine sent its first time after
   /// it was asked. Later times may be those of old events.
   private long least = Long.MIN_VALUE;
 
@@ -25,7 +25,7 @@ final class ClockOffset {
   private long nextBest = Long.MAX_VALUE;
   private long windowEndMicros;
 
-  /// @param askedMicros the time here when the other machine was asked for its time
+  /// @param askedMicros the local time when the other machine was asked for its time
   /// @param roundTripMicros the time of a message to the other machine and its answer
   ClockOffset(long askedMicros, long roundTripMicros) {
     this.askedMicros = askedMicros;
@@ -35,23 +35,23 @@ final class ClockOffset {
   /// The other machine has sent its time. The first time is that of its clock; later ones may be
   /// earlier.
   ///
-  /// @param here the time of its arrival
-  void arrived(long there, long here) {
-    if (here > windowEndMicros) {
+  /// @param localMicros the time of its arrival
+  void arrived(long remoteMicros, long localMicros) {
+    if (localMicros > windowEndMicros) {
       best = nextBest;
       nextBest = Long.MAX_VALUE;
-      windowEndMicros = here + WINDOW_MICROS;
+      windowEndMicros = localMicros + WINDOW_MICROS;
     }
     if (least == Long.MIN_VALUE) {
-      least = askedMicros - there;
+      least = askedMicros - remoteMicros;
     }
-    nextBest = Math.min(nextBest, here - there - delayMicros);
+    nextBest = Math.min(nextBest, localMicros - remoteMicros - delayMicros);
     best = Math.min(best, nextBest);
   }
 
   /// Converts a time of the other machine's clock to the clock of this machine.
-  long here(long there) {
-    return mayBeEqual() ? there : there + best;
+  long toLocal(long remoteMicros) {
+    return mayBeEqual() ? remoteMicros : remoteMicros + best;
   }
 
   private boolean mayBeEqual() {

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,8 @@ final class ClusterEvents {
   private static final long MISSED_MICROS_MAX = 10_000_000;
 
   private final Supplier<? extends SortedMap<NodeId, Address>> nodes;
-  private final Connector connector;
+  private final BiFunction<NodeId, Address, EventSource> connect;
+  private final BooleanSupplier isCutOff;
   private final LongSupplier clockMicros;
   private final EventRequest request;
   private final long startNanos = System.nanoTime();
@@ -57,22 +60,18 @@ final class ClusterEvents {
   private final TreeMap<NodeId, Reading> readings = new TreeMap<>();
   private boolean closed;
 
-  /// Connects to nodes.
-  interface Connector {
-    EventSource connect(NodeId node, Address address);
-
-    /// Whether this process cannot reach the others, so that it does not know whether they run.
-    boolean isCutOff();
-  }
-
   /// @param nodes returns the current nodes and their client ports; called repeatedly
+  /// @param isCutOff whether this process cannot reach the others, so that it does not know whether
+  ///   they run
   ClusterEvents(
       Supplier<? extends SortedMap<NodeId, Address>> nodes,
-      Connector connector,
+      BiFunction<NodeId, Address, EventSource> connect,
+      BooleanSupplier isCutOff,
       LongSupplier clockMicros,
       EventRequest request) {
     this.nodes = nodes;
-    this.connector = connector;
+    this.connect = connect;
+    this.isCutOff = isCutOff;
     this.clockMicros = clockMicros;
     long now = clockMicros.getAsLong();
     // The reader's last event may have a time in the future, if it came from a node whose clock was
@@ -111,17 +110,14 @@ final class ClusterEvents {
   }
 
   private synchronized void readNewNodes() {
-    nodes
-        .get()
-        .forEach(
-            (node, address) -> {
-              Reading known = readings.get(node);
-              if (known == null || !known.address.equals(address)) {
-                Reading reading = new Reading(node, address);
-                readings.put(node, reading);
-                Thread.ofPlatform().daemon().name("events of " + node).start(reading::run);
-              }
-            });
+    for (Map.Entry<NodeId, Address> node : nodes.get().entrySet()) {
+      Reading known = readings.get(node.getKey());
+      if (known == null || !known.address.equals(node.getValue())) {
+        Reading reading = new Reading(node.getKey(), node.getValue());
+        readings.put(reading.node, reading);
+        Thread.ofPlatform().daemon().name("events of " + reading.node).start(reading::run);
+      }
+    }
   }
 
   private synchronized boolean isRead() {
@@ -187,27 +183,33 @@ final class ClusterEvents {
     Reading(NodeId node, Address address) {
       this.node = node;
       this.address = address;
-      this.source = connector.connect(node, address);
+      this.source = connect.apply(node, address);
     }
 
     void run() {
-      boolean again = true;
-      while (again) {
-        try {
-          source.pass(request.after(neededAfterMicros()), this);
-          again = false;
-        } catch (SocketTimeoutException e) {
-          again = fails(Failure.PAUSED);
-        } catch (ConnectException e) {
-          again = fails(Failure.DOWN);
-        } catch (IOException e) {
-          again = fails(Failure.UNREACHED);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          again = false;
+      try {
+        boolean again = true;
+        while (again) {
+          again = read();
         }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
-      ended();
+      synchronized (ClusterEvents.this) {
+        ended = true;
+      }
+    }
+
+    /// @return whether to try again
+    private boolean read() throws InterruptedException {
+      try {
+        source.pass(request.after(neededAfterMicros()), this);
+        return false;
+      } catch (SocketTimeoutException e) {
+        return fails(Failure.PAUSED);
+      } catch (IOException e) {
+        return fails(e instanceof ConnectException ? Failure.DOWN : Failure.UNREACHED);
+      }
     }
 
     private long neededAfterMicros() {
@@ -269,24 +271,19 @@ final class ClusterEvents {
     /// unreachable. Then waits before the next attempt.
     ///
     /// @return whether to try again
-    private boolean fails(Failure how) {
+    private boolean fails(Failure how) throws InterruptedException {
       failures++;
       boolean isFirst = failures == 1 && how != Failure.PAUSED;
       synchronized (ClusterEvents.this) {
         if (isOver()) {
           return false;
         }
-        if (!isFirst && how != failure && !connector.isCutOff()) {
+        if (!isFirst && how != failure && !isCutOff.getAsBoolean()) {
           report(hasAnswered ? how.what : null, how);
           failure = how;
         }
       }
-      try {
-        Thread.sleep(isFirst ? FIRST_RETRY_MILLIS : RETRY_MILLIS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
+      Thread.sleep(isFirst ? FIRST_RETRY_MILLIS : RETRY_MILLIS);
       return isFirst || request.follows();
     }
 
@@ -312,12 +309,6 @@ final class ClusterEvents {
       }
       event.put("now", now);
       merge.add(node.value(), event);
-    }
-
-    private void ended() {
-      synchronized (ClusterEvents.this) {
-        ended = true;
-      }
     }
   }
 }

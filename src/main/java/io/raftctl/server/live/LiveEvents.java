@@ -27,7 +27,7 @@ public final class LiveEvents {
 
   /// Writes the events for one reader.
   private interface Writer {
-    void writeTo(OutputStream target) throws IOException;
+    void writeTo(OutputStream target) throws IOException, InterruptedException;
   }
 
   /// The events for one reader. `READERS_MAX` limits the streams that have not ended.
@@ -42,6 +42,8 @@ public final class LiveEvents {
     public void writeTo(OutputStream target) throws IOException {
       try {
         writer.writeTo(target);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       } finally {
         close();
       }
@@ -97,13 +99,9 @@ public final class LiveEvents {
   public Stream cluster(EventRequest request) throws RequestException {
     return limited(
         target -> {
-          try {
-            EventSink reader = writer(target);
-            EventRequest later = request.after(kept.pass(request.afterMicros(), reader));
-            cluster(later, kept.cutLinks(), reader);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
+          EventSink reader = writer(target);
+          EventRequest later = request.after(kept.pass(request.afterMicros(), reader));
+          cluster(later, kept.cutLinks(), reader);
         });
   }
 
@@ -116,23 +114,17 @@ public final class LiveEvents {
   /// @param cut as in [KeptEvents#cutLinks()]
   private void cluster(EventRequest request, Map<String, JsonArray> cut, EventSink reader)
       throws IOException {
-    ClusterEvents events = new ClusterEvents(nodes, new Connector(), clockMicros, request);
+    ClusterEvents events =
+        new ClusterEvents(
+            nodes, this::connect, () -> own != null && own.isCutOff(), clockMicros, request);
     events.startWith(cut);
     events.pass(reader);
   }
 
-  private final class Connector implements ClusterEvents.Connector {
-    @Override
-    public EventSource connect(NodeId node, Address address) {
-      return own != null && node.equals(own.id())
-          ? own
-          : new RemoteEvents(node.value(), address, clockMicros);
-    }
-
-    @Override
-    public boolean isCutOff() {
-      return own != null && own.isCutOff();
-    }
+  private EventSource connect(NodeId node, Address address) {
+    return own != null && node.equals(own.id())
+        ? own
+        : new RemoteEvents(node.value(), address, clockMicros);
   }
 
   /// The events of the node in this process alone.
@@ -146,12 +138,8 @@ public final class LiveEvents {
     }
     return limited(
         target -> {
-          try {
-            target.write(EventText.clock(clockMicros.getAsLong()));
-            events.pass(request, writer(target));
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
+          target.write(EventText.clock(clockMicros.getAsLong()));
+          events.pass(request, writer(target));
         });
   }
 

@@ -41,7 +41,7 @@ final class RemoteEvents implements EventSource {
   private final LongSupplier clockMicros;
 
   /// The time of the last event, by the clock of the node; 0 before the first one.
-  private long lastThere;
+  private long lastRemoteMicros;
 
   RemoteEvents(String id, Address address, LongSupplier clockMicros) {
     this.id = id;
@@ -57,33 +57,29 @@ final class RemoteEvents implements EventSource {
             "/v1/events?node=%s&follow=%s&record=%s"
                 .formatted(id, request.follows(), request.purpose() == Purpose.RECORD));
     open.setRequestProperty(
-        "Last-Event-ID", String.valueOf(Math.max(lastThere, request.afterMicros())));
+        "Last-Event-ID", String.valueOf(Math.max(lastRemoteMicros, request.afterMicros())));
     long before = System.nanoTime();
     connect(open);
     long connected = System.nanoTime();
     long askedMicros = clockMicros.getAsLong();
     int status = open.getResponseCode();
     long answered = System.nanoTime();
-    if (status == 404) {
-      drop(open);
-      passStatus(request.follows(), sink);
-    } else if (status == 200) {
-      // With TLS, the connection takes several round trips, and the answer takes one.
-      long roundTripNanos = Math.min(connected - before, answered - connected);
-      ClockOffset offset = new ClockOffset(askedMicros, roundTripNanos / 1000);
-      try (BufferedReader lines =
-          new BufferedReader(new InputStreamReader(open.getInputStream(), UTF_8))) {
+    try (InputStream answer = SingleRequest.answer(open)) {
+      if (status == 200) {
+        // With TLS, the connection takes several round trips, and the answer takes one.
+        long roundTripNanos = Math.min(connected - before, answered - connected);
         sink.begins();
-        read(lines, offset, sink);
-      } finally {
-        open.disconnect();
+        read(answer, new ClockOffset(askedMicros, roundTripNanos / 1000), sink);
       }
-      if (request.follows()) {
-        throw new IOException(address + " has closed the connection");
-      }
-    } else {
-      drop(open);
+    } finally {
+      open.disconnect();
+    }
+    if (status == 404) {
+      passStatus(request.follows(), sink);
+    } else if (status != 200) {
       throw new IOException(address + " answered " + status);
+    } else if (request.follows()) {
+      throw new IOException(address + " has closed the connection");
     }
   }
 
@@ -108,29 +104,21 @@ final class RemoteEvents implements EventSource {
     }
   }
 
-  /// Reads the rest of an answer, which closes the connection.
-  private static void drop(HttpURLConnection open) throws IOException {
-    try (InputStream error = open.getErrorStream()) {
-      if (error != null) {
-        error.readAllBytes();
-      }
-    }
-  }
-
-  private void read(BufferedReader lines, ClockOffset offset, EventSink sink)
+  private void read(InputStream answer, ClockOffset offset, EventSink sink)
       throws IOException, InterruptedException {
+    BufferedReader lines = new BufferedReader(new InputStreamReader(answer, UTF_8));
     List<String> events = new ArrayList<>();
     boolean isTime = false;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (line.startsWith(EventText.CLOCK)) {
-        long there = time(line.substring(EventText.CLOCK.length()));
-        offset.arrived(there, clockMicros.getAsLong());
+        long remoteMicros = time(line.substring(EventText.CLOCK.length()));
+        offset.arrived(remoteMicros, clockMicros.getAsLong());
       } else if (line.startsWith("event: ")) {
         isTime = line.endsWith(EventText.TIME);
       } else if (line.startsWith("data: ") && isTime) {
-        long there = time(line.substring("data: ".length()));
-        offset.arrived(there + LocalEvents.ADDING_MICROS_MAX, clockMicros.getAsLong());
-        sink.take(moved(events, offset), offset.here(there));
+        long remoteMicros = time(line.substring("data: ".length()));
+        offset.arrived(remoteMicros + LocalEvents.ADDING_MICROS_MAX, clockMicros.getAsLong());
+        sink.take(inLocalTime(events, offset), offset.toLocal(remoteMicros));
         events.clear();
         isTime = false;
       } else if (line.startsWith("data: ")) {
@@ -149,72 +137,53 @@ final class RemoteEvents implements EventSource {
 
   /// Parses events, and replaces the times of the node by those of this process. A parser needs
   /// much memory, so a single one parses them all.
-  private List<JsonObject> moved(List<String> events, ClockOffset offset) throws IOException {
-    List<JsonObject> moved = new ArrayList<>();
+  private List<JsonObject> inLocalTime(List<String> events, ClockOffset offset) throws IOException {
     JsonObject all = Json.object("{\"events\":[" + String.join(",", events) + "]}");
-    if (all == null) {
+    List<JsonObject> parsed = expected(all == null ? null : Json.objects(all, "events"));
+    for (JsonObject event : parsed) {
+      lastRemoteMicros = Math.max(lastRemoteMicros, event.getLong("at"));
+      event.put("at", offset.toLocal(event.getLong("at")));
+      JsonObject now = event.getObject("now");
+      if (now != null && now.getLong("due") > 0) {
+        now.put("due", offset.toLocal(now.getLong("due")));
+      }
+    }
+    return parsed;
+  }
+
+  private <T> T expected(@Nullable T answer) throws IOException {
+    if (answer == null) {
       throw unexpected();
     }
-    for (Object event : all.getArray("events")) {
-      if (!(event instanceof JsonObject object)) {
-        throw unexpected();
-      }
-      lastThere = Math.max(lastThere, object.getLong("at"));
-      move(object, offset);
-      moved.add(object);
-    }
-    return moved;
+    return answer;
   }
 
   private IOException unexpected() {
     return new IOException(address + " does not answer as a node does");
   }
 
-  private static void move(JsonObject event, ClockOffset offset) {
-    event.put("at", offset.here(event.getLong("at")));
-    JsonObject now = event.getObject("now");
-    if (now != null && now.getLong("due") > 0) {
-      now.put("due", offset.here(now.getLong("due")));
-    }
-  }
-
-  /// Null if the answer is not a JSON object.
-  private @Nullable JsonObject ask(String path) throws IOException {
+  private JsonObject get(String path) throws IOException {
     HttpURLConnection open = open(path);
     connect(open);
-    if (open.getResponseCode() != 200) {
-      drop(open);
-      throw unexpected();
-    }
-    try (InputStream answer = open.getInputStream()) {
-      return Json.object(answer.readAllBytes());
+    try (InputStream answer = SingleRequest.answer(open)) {
+      byte[] body = answer.readAllBytes();
+      return expected(open.getResponseCode() == 200 ? Json.object(body) : null);
     }
   }
 
   private JsonObject status() throws IOException {
-    JsonObject status = ask("/v1/status");
-    if (status == null) {
-      throw unexpected();
-    }
+    JsonObject status = get("/v1/status");
     if (!id.equals(status.getString("id"))) {
       throw new IOException(address + " is not node " + id);
     }
     return status;
   }
 
-  private Members members() throws IOException {
-    Members members = Members.of(ask("/v1/members"));
-    if (members == null) {
-      throw unexpected();
-    }
-    return members;
-  }
-
   private void passStatus(boolean follows, EventSink sink)
       throws IOException, InterruptedException {
     sink.begins();
     do {
-      JsonObject state = state(status(), members());
+      JsonObject state = state(status(), expected(Members.of(get("/v1/members"))));
       long now = clockMicros.getAsLong();
       JsonObject event = new JsonObject();
       event.put("at", now);

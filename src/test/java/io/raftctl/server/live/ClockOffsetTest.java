@@ -13,9 +13,9 @@ class ClockOffsetTest {
   @Test
   void timesOfAnEqualClockDoNotDependOnTheConnection() {
     offset.arrived(ASKED + 270_000, ASKED + 271_000);
-    assertThat(offset.here(ASKED)).isEqualTo(ASKED);
+    assertThat(offset.toLocal(ASKED)).isEqualTo(ASKED);
     offset.arrived(ASKED + 900_000, ASKED + 900_100);
-    assertThat(offset.here(ASKED)).isEqualTo(ASKED);
+    assertThat(offset.toLocal(ASKED)).isEqualTo(ASKED);
   }
 
   /// A node sends many old events in parts, each with the time of its last event.
@@ -23,7 +23,7 @@ class ClockOffsetTest {
   void timesOfOldEventsDoNotMakeClocksDiffer() {
     offset.arrived(ASKED + 270_000, ASKED + 271_000);
     offset.arrived(ASKED - 80_000_000, ASKED + 272_000);
-    assertThat(offset.here(ASKED)).isEqualTo(ASKED);
+    assertThat(offset.toLocal(ASKED)).isEqualTo(ASKED);
   }
 
   @Test
@@ -32,7 +32,7 @@ class ClockOffsetTest {
     for (long difference : new long[] {ahead, -ahead}) {
       ClockOffset other = new ClockOffset(ASKED, ROUND_TRIP);
       other.arrived(ASKED + ROUND_TRIP / 2 - difference, ASKED + ROUND_TRIP);
-      assertThat(other.here(ASKED - difference)).isEqualTo(ASKED);
+      assertThat(other.toLocal(ASKED - difference)).isEqualTo(ASKED);
     }
   }
 }

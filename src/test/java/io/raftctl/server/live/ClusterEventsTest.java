@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /// One reader of the events of several nodes.
@@ -31,9 +32,9 @@ class ClusterEventsTest {
   private final AtomicLong reported = new AtomicLong();
   private final AtomicLong read = new AtomicLong();
 
-  private final class EndlessEvents implements ClusterEvents.Connector {
+  private final class EndlessEvents implements BiFunction<NodeId, Address, EventSource> {
     @Override
-    public EventSource connect(NodeId node, Address address) {
+    public EventSource apply(NodeId node, Address address) {
       return (_, sink) -> {
         sink.begins();
         for (long at = 1; true; at++) {
@@ -46,11 +47,6 @@ class ClusterEventsTest {
         }
       };
     }
-
-    @Override
-    public boolean isCutOff() {
-      return false;
-    }
   }
 
   @Test
@@ -62,6 +58,7 @@ class ClusterEventsTest {
         new ClusterEvents(
             () -> nodes,
             new EndlessEvents(),
+            () -> false,
             () -> Long.MAX_VALUE,
             new EventRequest(0, true, Purpose.VIEW));
     CountDownLatch goesOn = new CountDownLatch(1);
@@ -101,32 +98,25 @@ class ClusterEventsTest {
     long start = System.nanoTime();
     AtomicLong clock = new AtomicLong(1000);
     List<JsonObject> all = new ArrayList<>();
-    ClusterEvents.Connector connector =
-        new ClusterEvents.Connector() {
-          @Override
-          public EventSource connect(NodeId node, Address address) {
-            return (_, sink) -> {
-              if (node.value().equals("2")) {
-                Await.until("others do not wait", () -> System.nanoTime() - start > LATE_NANOS);
-                clock.set(3_000_000);
-                throw new SocketTimeoutException();
-              }
-              sink.begins();
-              JsonObject state = new JsonObject();
-              state.put("at", 2000L);
-              state.put("node", "1");
-              state.put("now", JsonObject.builder().value("up", true).done());
-              sink.take(List.of(state), 2000);
-            };
-          }
-
-          @Override
-          public boolean isCutOff() {
-            return false;
-          }
+    BiFunction<NodeId, Address, EventSource> connect =
+        (node, _) -> {
+          return (_, sink) -> {
+            if (node.value().equals("2")) {
+              Await.until("others do not wait", () -> System.nanoTime() - start > LATE_NANOS);
+              clock.set(3_000_000);
+              throw new SocketTimeoutException();
+            }
+            sink.begins();
+            JsonObject state = new JsonObject();
+            state.put("at", 2000L);
+            state.put("node", "1");
+            state.put("now", JsonObject.builder().value("up", true).done());
+            sink.take(List.of(state), 2000);
+          };
         };
 
-    new ClusterEvents(() -> nodes, connector, clock::get, new EventRequest(0, false, Purpose.VIEW))
+    new ClusterEvents(
+            () -> nodes, connect, () -> false, clock::get, new EventRequest(0, false, Purpose.VIEW))
         .pass((batch, _) -> all.addAll(batch));
 
     assertThat(all).extracting(event -> event.getLong("at")).containsExactly(1000L, 2000L);
@@ -141,25 +131,18 @@ class ClusterEventsTest {
     nodes.put(new NodeId("1"), new Address("127.0.0.1", 1));
     AtomicLong clock = new AtomicLong(1000);
     List<JsonObject> all = new ArrayList<>();
-    ClusterEvents.Connector connector =
-        new ClusterEvents.Connector() {
-          @Override
-          public EventSource connect(NodeId node, Address address) {
-            return (_, sink) -> {
-              if (clock.getAndSet(3000) == 1000) {
-                throw new SocketTimeoutException();
-              }
-              sink.begins();
-            };
-          }
-
-          @Override
-          public boolean isCutOff() {
-            return false;
-          }
+    BiFunction<NodeId, Address, EventSource> connect =
+        (_, _) -> {
+          return (_, sink) -> {
+            if (clock.getAndSet(3000) == 1000) {
+              throw new SocketTimeoutException();
+            }
+            sink.begins();
+          };
         };
 
-    new ClusterEvents(() -> nodes, connector, clock::get, new EventRequest(0, true, Purpose.VIEW))
+    new ClusterEvents(
+            () -> nodes, connect, () -> false, clock::get, new EventRequest(0, true, Purpose.VIEW))
         .pass(
             (batch, _) -> {
               all.addAll(batch);
@@ -181,31 +164,24 @@ class ClusterEventsTest {
     nodes.put(new NodeId("2"), new Address("127.0.0.1", 2));
     long start = System.nanoTime();
     List<JsonObject> all = new ArrayList<>();
-    ClusterEvents.Connector connector =
-        new ClusterEvents.Connector() {
-          @Override
-          public EventSource connect(NodeId node, Address address) {
-            boolean distant = node.value().equals("2");
-            return (_, sink) -> {
-              if (distant) {
-                Await.until("an answer", () -> System.nanoTime() - start > DISTANT_NANOS);
-              }
-              sink.begins();
-              JsonObject event = new JsonObject();
-              event.put("at", distant ? 1000L : 2000L);
-              event.put("node", node.value());
-              event.put("what", "starts");
-              sink.take(List.of(event), 3000);
-            };
-          }
-
-          @Override
-          public boolean isCutOff() {
-            return false;
-          }
+    BiFunction<NodeId, Address, EventSource> connect =
+        (node, _) -> {
+          boolean distant = node.value().equals("2");
+          return (_, sink) -> {
+            if (distant) {
+              Await.until("an answer", () -> System.nanoTime() - start > DISTANT_NANOS);
+            }
+            sink.begins();
+            JsonObject event = new JsonObject();
+            event.put("at", distant ? 1000L : 2000L);
+            event.put("node", node.value());
+            event.put("what", "starts");
+            sink.take(List.of(event), 3000);
+          };
         };
 
-    new ClusterEvents(() -> nodes, connector, () -> 3000, new EventRequest(0, false, Purpose.VIEW))
+    new ClusterEvents(
+            () -> nodes, connect, () -> false, () -> 3000, new EventRequest(0, false, Purpose.VIEW))
         .pass((batch, _) -> all.addAll(batch));
 
     assertThat(all).extracting(event -> event.getLong("at")).containsExactly(1000L, 2000L);
@@ -216,21 +192,14 @@ class ClusterEventsTest {
     TreeMap<NodeId, Address> nodes = new TreeMap<>();
     nodes.put(new NodeId("1"), new Address("127.0.0.1", 1));
     List<JsonObject> all = new ArrayList<>();
-    ClusterEvents.Connector connector =
-        new ClusterEvents.Connector() {
-          @Override
-          public EventSource connect(NodeId node, Address address) {
-            return (_, _) -> {
-              throw failure;
-            };
-          }
-
-          @Override
-          public boolean isCutOff() {
-            return false;
-          }
+    BiFunction<NodeId, Address, EventSource> connect =
+        (_, _) -> {
+          return (_, _) -> {
+            throw failure;
+          };
         };
-    new ClusterEvents(() -> nodes, connector, () -> 1000, new EventRequest(0, false, Purpose.VIEW))
+    new ClusterEvents(
+            () -> nodes, connect, () -> false, () -> 1000, new EventRequest(0, false, Purpose.VIEW))
         .pass((batch, _) -> all.addAll(batch));
     assertThat(all).hasSize(1);
     return all.getFirst().getObject("now");
