@@ -12,13 +12,13 @@ import java.util.TreeMap;
 
 /// The hosts whose packets are to be dropped, after their names were resolved.
 ///
-/// @param elsewhere the addresses on other machines, whose packets are dropped, by their text
-/// @param here peers at addresses of this machine, with these addresses; an address that only the
+/// @param remote the addresses on other machines, whose packets are dropped, by their text
+/// @param local peers at addresses of this machine, with these addresses; an address that only the
 ///   peer itself has reported does not count
 /// @param unknown peers whose names cannot be resolved, with these names
 record FilteredHosts(
-    SortedMap<String, PeerHost> elsewhere,
-    SortedMap<NodeId, String> here,
+    SortedMap<String, PeerHost> remote,
+    SortedMap<NodeId, String> local,
     SortedMap<NodeId, String> unknown) {
   /// An address, and the peer at that address.
   record PeerHost(InetAddress address, NodeId peer) {}
@@ -33,12 +33,10 @@ record FilteredHosts(
       }
       for (InetAddress address : found) {
         String text = address.getHostAddress();
-        if (isHere(address)) {
-          if (peer.certain()) {
-            targets.here.put(peer.id(), text);
-          }
-        } else {
-          targets.elsewhere.put(text, new PeerHost(address, peer.id()));
+        if (!isLocal(address)) {
+          targets.remote.put(text, new PeerHost(address, peer.id()));
+        } else if (peer.certain()) {
+          targets.local.put(peer.id(), text);
         }
       }
     }
@@ -46,7 +44,7 @@ record FilteredHosts(
   }
 
   List<InetAddress> addresses() {
-    return elsewhere.values().stream().map(PeerHost::address).toList();
+    return remote.values().stream().map(PeerHost::address).toList();
   }
 
   /// The peers whose packets still pass, with the reason.
@@ -54,18 +52,18 @@ record FilteredHosts(
   /// @param dropped the addresses whose packets are dropped
   SortedMap<NodeId, String> open(Collection<InetAddress> dropped) {
     TreeMap<NodeId, String> open = new TreeMap<>();
-    elsewhere.forEach(
+    remote.forEach(
         (text, target) -> {
           if (!dropped.contains(target.address())) {
             open.put(target.peer(), text + " cannot be blocked");
           }
         });
-    here.forEach((peer, text) -> open.put(peer, text + " is an address of this machine"));
+    local.forEach((peer, text) -> open.put(peer, text + " is an address of this machine"));
     unknown.forEach((peer, host) -> open.put(peer, "the name " + host + " cannot be resolved"));
     return open;
   }
 
-  private static boolean isHere(InetAddress address) {
+  private static boolean isLocal(InetAddress address) {
     try {
       return address.isLoopbackAddress()
           || address.isAnyLocalAddress()

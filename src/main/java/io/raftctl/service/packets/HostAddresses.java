@@ -1,18 +1,14 @@
 package io.raftctl.service.packets;
 
+import io.raftctl.api.Deadline;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// The addresses of hosts, which are looked up repeatedly.
 ///
@@ -26,24 +22,26 @@ final class HostAddresses {
   }
 
   private final Lookup lookup;
-  private final Map<String, List<InetAddress>> found = new TreeMap<>();
-  private final Map<String, CompletableFuture<List<InetAddress>>> asked = new TreeMap<>();
+  private final Map<String, List<InetAddress>> found = new ConcurrentHashMap<>();
+  private final Map<String, Thread> running = new TreeMap<>();
 
   HostAddresses(Lookup lookup) {
     this.lookup = lookup;
   }
 
-  /// Looks up all hosts at the same time, and takes the answers that arrive in time.
+  /// Looks up all hosts at the same time, and waits at most this long for the answers.
   void ask(Collection<String> hosts, Duration atMost) {
+    running.values().removeIf(lookUp -> !lookUp.isAlive());
     for (String host : hosts) {
-      asked.computeIfAbsent(host, this::start); // A look-up that still hangs is not repeated.
+      running.computeIfAbsent(host, this::start); // A look-up that still hangs is not repeated.
     }
-    long deadline = System.nanoTime() + atMost.toNanos();
-    for (String host : List.copyOf(asked.keySet())) {
-      List<InetAddress> addresses = answer(host, deadline);
-      if (addresses != null) {
-        found.put(host, addresses);
+    Deadline deadline = Deadline.after(atMost);
+    try {
+      for (Thread lookUp : running.values()) {
+        var _ = lookUp.join(deadline.remaining());
       }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -52,41 +50,15 @@ final class HostAddresses {
     return found.getOrDefault(host, List.of());
   }
 
-  private CompletableFuture<List<InetAddress>> start(String host) {
-    CompletableFuture<List<InetAddress>> answer = new CompletableFuture<>();
-    Thread.ofPlatform()
-        .daemon()
-        .name("look up " + host)
-        .start(
-            () -> {
-              try {
-                answer.complete(Arrays.asList(lookup.all(host)));
-              } catch (UnknownHostException | RuntimeException e) {
-                answer.completeExceptionally(e);
-              }
-            });
-    return answer;
+  private Thread start(String host) {
+    return Thread.ofPlatform().daemon().name("look up " + host).start(() -> lookUp(host));
   }
 
-  /// The answer, or null if there is none yet.
-  private @Nullable List<InetAddress> answer(String host, long deadline) {
-    CompletableFuture<List<InetAddress>> answer = asked.get(host);
-    if (answer == null) {
-      return null;
-    }
+  private void lookUp(String host) {
     try {
-      long left = Math.max(0, deadline - System.nanoTime());
-      List<InetAddress> addresses = answer.get(left, TimeUnit.NANOSECONDS);
-      asked.remove(host);
-      return addresses;
-    } catch (ExecutionException unknown) {
-      asked.remove(host);
-      return null;
-    } catch (TimeoutException notYet) {
-      return null;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return null;
+      found.put(host, List.of(lookup.all(host)));
+    } catch (UnknownHostException | RuntimeException e) {
+      // The host keeps its last addresses.
     }
   }
 }

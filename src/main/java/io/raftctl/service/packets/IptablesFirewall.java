@@ -3,6 +3,7 @@ package io.raftctl.service.packets;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Drops packets by a chain of iptables, at the beginning of INPUT and OUTPUT. `iptables-restore`
 /// makes all changes for IPv4 in one transaction, then `ip6tables-restore` those for IPv6.
@@ -10,12 +11,9 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
   @Override
   public void block(String name, List<InetAddress> peers, int adminPort)
       throws PacketFilterException {
-    block(
-        "iptables",
-        name,
-        peers.stream().filter(Inet4Address.class::isInstance).toList(),
-        adminPort);
+    List<InetAddress> v4 = peers.stream().filter(Inet4Address.class::isInstance).toList();
     List<InetAddress> v6 = peers.stream().filter(it -> !(it instanceof Inet4Address)).toList();
+    block("iptables", name, v4, adminPort);
     if (!v6.isEmpty() || !tool.path("ip6tables-save").isEmpty()) {
       block("ip6tables", name, v6, adminPort);
     }
@@ -65,12 +63,11 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
 
   /// The commands that remove the chain from INPUT and OUTPUT.
   private static String unhook(String saved, String name) {
-    StringBuilder commands = new StringBuilder();
-    saved
+    return saved
         .lines()
         .filter(line -> line.startsWith("-A ") && line.endsWith(" -j " + name))
-        .forEach(line -> commands.append("-D").append(line.substring(2)).append('\n'));
-    return commands.toString();
+        .map(line -> "-D" + line.substring(2) + "\n")
+        .collect(Collectors.joining());
   }
 
   private String saved(String family) throws PacketFilterException {

@@ -14,27 +14,22 @@ record NftFirewall(FilterCommand tool, String program) implements Firewall {
     // The priority is before that of ordinary filters, so their rules do not see dropped packets.
     String script =
         """
-        %s
-        table inet %s {
+        %1$s
+        table inet %2$s {
           chain input {
             type filter hook input priority -200; policy accept;
-            tcp dport %d accept
-            %s
+            tcp dport %3$d accept
+            %4$s
           }
           chain output {
             type filter hook output priority -200; policy accept;
-            tcp sport %d accept
-            %s
+            tcp sport %3$d accept
+            %5$s
           }
         }
         """
             .formatted(
-                removal(name),
-                name,
-                adminPort,
-                drops("saddr", peers),
-                adminPort,
-                drops("daddr", peers));
+                removal(name), name, adminPort, drops("saddr", peers), drops("daddr", peers));
     tool.run(script, program, "-f", "-");
   }
 
@@ -49,12 +44,11 @@ record NftFirewall(FilterCommand tool, String program) implements Firewall {
   }
 
   private static String drops(String field, List<InetAddress> peers) {
-    return peers.stream()
-        .map(
-            peer ->
-                "%s %s %s drop"
-                    .formatted(
-                        peer instanceof Inet4Address ? "ip" : "ip6", field, peer.getHostAddress()))
-        .collect(Collectors.joining("\n    "));
+    return peers.stream().map(peer -> drop(field, peer)).collect(Collectors.joining("\n    "));
+  }
+
+  private static String drop(String field, InetAddress peer) {
+    String family = peer instanceof Inet4Address ? "ip" : "ip6";
+    return "%s %s %s drop".formatted(family, field, peer.getHostAddress());
   }
 }

@@ -120,7 +120,7 @@ public final class PacketFilter {
     void follow() {
       try {
         while (!over.await(FOLLOW_MILLIS, TimeUnit.MILLISECONDS)) {
-          keepUp(this, look(names));
+          keepUp(this, resolvePeers(names));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt(); // No code interrupts this thread.
@@ -134,26 +134,26 @@ public final class PacketFilter {
       return;
     }
     HostAddresses names = new HostAddresses(lookup);
-    FilteredHosts targets = look(names);
-    requireElsewhere(targets);
+    FilteredHosts targets = resolvePeers(names);
+    requireRemote(targets);
     Block block = new Block(begin(targets.addresses()), names, targets.addresses());
     standing = block;
     logChanges(targets, block);
     Thread.ofPlatform().daemon().name("packets").start(block::follow);
   }
 
-  private FilteredHosts look(HostAddresses names) {
+  private FilteredHosts resolvePeers(HostAddresses names) {
     List<Peer> now = peers.get();
     names.ask(now.stream().map(peer -> peer.address().host()).distinct().toList(), LOOK_UP_MAX);
     return FilteredHosts.of(now, names);
   }
 
-  private static void requireElsewhere(FilteredHosts targets) throws PacketFilterException {
-    if (!targets.here().isEmpty()) {
-      NodeId peer = targets.here().firstKey();
+  private static void requireRemote(FilteredHosts targets) throws PacketFilterException {
+    if (!targets.local().isEmpty()) {
+      NodeId peer = targets.local().firstKey();
       throw new PacketFilterException(
           "cannot block packets: node %s is on this machine, at %s"
-              .formatted(peer, targets.here().get(peer)),
+              .formatted(peer, targets.local().get(peer)),
           "start nodes that share a machine without --packets",
           false);
     }
@@ -216,7 +216,7 @@ public final class PacketFilter {
                 .formatted(peer.getKey(), peer.getValue()));
       }
     }
-    for (FilteredHosts.PeerHost dropped : targets.elsewhere().values()) {
+    for (FilteredHosts.PeerHost dropped : targets.remote().values()) {
       NodeId peer = dropped.peer();
       if (before.containsKey(peer) && !now.containsKey(peer)) {
         String text = dropped.address().getHostAddress();
@@ -256,21 +256,16 @@ public final class PacketFilter {
       end(standing);
     }
     List<Firewall> firewalls = firewalls();
-    if (firewalls.isEmpty()) {
-      throw missing();
-    }
-    PacketFilterException last = null;
-    int done = 0;
+    List<PacketFilterException> failures = new ArrayList<>();
     for (Firewall firewall : firewalls) {
       try {
         firewall.release(name);
-        done++;
       } catch (PacketFilterException e) {
-        last = e;
+        failures.add(e);
       }
     }
-    if (done == 0 && last != null) {
-      throw last;
+    if (failures.size() == firewalls.size()) {
+      throw failures.isEmpty() ? missing() : failures.getLast();
     }
   }
 
