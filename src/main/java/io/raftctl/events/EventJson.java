@@ -65,7 +65,7 @@ public final class EventJson {
     json.put("applied", now.applied());
     json.put("snapshot", now.snapshot());
     json.put("unrecorded", now.unrecorded());
-    json.put("obstacle", word(now.obstacle()));
+    json.put("obstacle", now.obstacle() == null ? null : word(now.obstacle()));
     json.put("voters", ids(now.voters()));
     json.put("cut", ids(now.cut()));
     json.put("ignored", ids(now.ignored()));
@@ -76,14 +76,8 @@ public final class EventJson {
     return node == null ? null : node.value();
   }
 
-  private static @Nullable String word(@Nullable Obstacle obstacle) {
-    return obstacle == null ? null : obstacle.word();
-  }
-
   private static JsonArray runs(List<EntryId> starts) {
-    JsonArray runs = new JsonArray();
-    starts.forEach(start -> runs.add(pair(start.index(), start.term())));
-    return runs;
+    return new JsonArray(starts.stream().map(it -> pair(it.index(), it.term())).toList());
   }
 
   private static JsonArray pair(long first, long second) {

@@ -7,6 +7,7 @@ import io.raftctl.events.NodeState.Timeout;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -171,11 +172,6 @@ public final class EventParser {
 
   /// The constant with this word; null if there is none.
   private static <E extends Enum<E>> @Nullable E constant(E[] all, @Nullable String word) {
-    for (E one : all) {
-      if (EventJson.word(one).equals(word)) {
-        return one;
-      }
-    }
-    return null;
+    return Arrays.stream(all).filter(it -> EventJson.word(it).equals(word)).findAny().orElse(null);
   }
 }

@@ -67,34 +67,19 @@ final class LiveChoice implements EventChoice {
   ///
   /// @param peer the other node
   boolean takesMessage(long nowMicros, Message message, NodeId peer) {
-    return switch (message) {
-      case Message.Heartbeat it ->
-          link(peer)
-              .heartbeats
-              .takes(nowMicros, it.round(), reportsFew(nowMicros) ? HEARTBEATS_FEW : MESSAGES_MAX);
-      case Message.AppendEntries it -> takes(link(peer).entries, nowMicros, it.lastMatch());
-      case Message.AppendAccepted it -> takes(link(peer).accepted, nowMicros, it.heldIndex());
-      case Message.AppendRejected it -> takes(link(peer).others, nowMicros, it.previous().index());
-      case Message.WithChunk it -> takes(link(peer).others, nowMicros, it.chunk().position());
-      case Message.EntriesReply it ->
-          !it.entries().isEmpty()
-              && takes(link(peer).others, nowMicros, it.entries().getLast().index());
-      case Message.FromCandidate _,
-          Message.VoteReply _,
-          Message.PreVoteReply _,
-          Message.TimeoutNow _ ->
-          true;
-      default -> false; // Summaries leave these out.
-    };
-  }
-
-  private LinkSamples link(NodeId peer) {
-    LinkSamples known = links.get(peer);
-    if (known == null) {
-      known = new LinkSamples();
-      links.put(peer, known);
+    MessageSummary summary = MessageSummary.of(message, null);
+    if (summary == null) {
+      return false;
     }
-    return known;
+    LinkSamples link = links.computeIfAbsent(peer, _ -> new LinkSamples());
+    int heartbeatsMax = reportsFew(nowMicros) ? HEARTBEATS_FEW : MESSAGES_MAX;
+    return switch (summary.kind()) {
+      case HEARTBEAT -> link.heartbeats.takes(nowMicros, summary.id(), heartbeatsMax);
+      case ENTRIES -> takes(link.entries, nowMicros, summary.id());
+      case ACCEPTED -> takes(link.accepted, nowMicros, summary.id());
+      case REJECTED, SNAPSHOT, REPAIR -> takes(link.others, nowMicros, summary.id());
+      case PRE_VOTE_REQUEST, PRE_VOTE, VOTE_REQUEST, VOTE, TRANSFER -> true;
+    };
   }
 
   private boolean takes(Sample sample, long nowMicros, long id) {

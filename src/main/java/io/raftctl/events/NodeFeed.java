@@ -91,10 +91,6 @@ public final class NodeFeed {
   private volatile Runnable wake = () -> {};
 
   /// @param clockMicros the time since 1970, which never goes back
-  public NodeFeed(NodeId id, LinkFaults faults, LongSupplier clockMicros) {
-    this(id, faults, clockMicros, () -> false);
-  }
-
   /// @param programFails whether the program that is the state machine does not run, or does not
   ///   answer; called in each turn
   public NodeFeed(

@@ -86,15 +86,16 @@ public final class RepetitionFilter implements Consumer<Event> {
 
   /// Whether a new message is passed on. If so, its arrival or loss will be passed on too.
   private boolean isSent(long nowMicros, NodeId from, NodeId to, MessageSummary message) {
-    Kind request = requestOf(message.kind());
+
     boolean isPassed =
         switch (message.kind()) {
           case TRANSFER, REPAIR -> true;
           case SNAPSHOT -> message.id() == 0 || isInPassedRound(nowMicros, from, message.kind());
           case HEARTBEAT, ENTRIES, PRE_VOTE_REQUEST, VOTE_REQUEST ->
               isInPassedRound(nowMicros, from, message.kind());
-          case ACCEPTED, REJECTED, PRE_VOTE, VOTE ->
-              requests.getOrDefault(link(to, from, request), true);
+          case ACCEPTED, REJECTED -> isRequestPassed(to, from, Kind.ENTRIES);
+          case PRE_VOTE -> isRequestPassed(to, from, Kind.PRE_VOTE_REQUEST);
+          case VOTE -> isRequestPassed(to, from, Kind.VOTE_REQUEST);
         };
     if (isPassed) {
       underWay.merge(name(from, to, message), 1, Integer::sum);
@@ -117,14 +118,8 @@ public final class RepetitionFilter implements Consumer<Event> {
     return last.isPassed();
   }
 
-  /// The kind of message that this one answers; the kind itself if it answers none.
-  private static Kind requestOf(Kind kind) {
-    return switch (kind) {
-      case ACCEPTED, REJECTED -> Kind.ENTRIES;
-      case PRE_VOTE -> Kind.PRE_VOTE_REQUEST;
-      case VOTE -> Kind.VOTE_REQUEST;
-      case HEARTBEAT, ENTRIES, PRE_VOTE_REQUEST, VOTE_REQUEST, TRANSFER, SNAPSHOT, REPAIR -> kind;
-    };
+  private boolean isRequestPassed(NodeId from, NodeId to, Kind kind) {
+    return requests.getOrDefault(link(from, to, kind), true);
   }
 
   /// Removes a message from `underWay`. Returns whether its sending was passed on.

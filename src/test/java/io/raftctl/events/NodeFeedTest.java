@@ -16,7 +16,7 @@ class NodeFeedTest {
 
   private final LinkFaults faults = new LinkFaults(ONE);
   private long nowMicros = 1_000_000_000;
-  private final NodeFeed feed = new NodeFeed(ONE, faults, () -> nowMicros);
+  private final NodeFeed feed = new NodeFeed(ONE, faults, () -> nowMicros, () -> false);
 
   private void asksForVote(long term) {
     feed.sends(List.of(new Message.RequestVote(ONE, TWO, term, EntryId.NONE, false)));

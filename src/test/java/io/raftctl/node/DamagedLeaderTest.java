@@ -22,7 +22,8 @@ class DamagedLeaderTest {
   void eventSaysWhyItStopsLeading() {
     LoneNode node =
         new LoneNode(new KeyValueStore(), new MemoryGuard(Memory.AMPLE, () -> 0, _ -> false));
-    NodeFeed feed = new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> 1_000_000);
+    NodeFeed feed =
+        new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> 1_000_000, () -> false);
     node.submit("put k v".getBytes(UTF_8));
     node.turn();
     Entry entry = node.loop.appended().getFirst();

@@ -25,7 +25,7 @@ class UnrecordedLogTest {
       new LoneNode(new KeyValueStore(), new MemoryGuard(Memory.AMPLE, () -> 0, _ -> false));
   private long nowMicros = 1_000_000_000;
   private final NodeFeed feed =
-      new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> nowMicros);
+      new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> nowMicros, () -> false);
 
   @BeforeEach
   void writeWithoutReaders() {
