@@ -62,20 +62,21 @@ public final class ClusterPage implements Consumer<Event> {
 
   /// The page with all events so far, as HTML.
   public String html(String title) {
-    return DataPage.of(PARTS, json(JsonObject.builder().value("title", title).done()));
+    return html(PARTS, JsonObject.builder().value("title", title).done());
   }
 
   /// The page with all events so far and the results of a run of `torture`, as HTML.
   ///
   /// @param results has the field `title`, and those that `torture.js` reads
   public String html(JsonObject results) {
-    return DataPage.of(WITH_RESULTS, json(results));
+    return html(WITH_RESULTS, results);
   }
 
-  /// The data of the page: the given fields, at least one, and the events.
-  private String json(JsonObject fields) {
+  /// @param fields the data of the page besides the events; at least one
+  private String html(List<String> parts, JsonObject fields) {
     String json = JsonWriter.string(fields);
-    return json.substring(0, json.length() - 1) + ",\"events\":[\n" + events + "\n]}";
+    String data = json.substring(0, json.length() - 1) + ",\"events\":[\n" + events + "\n]}";
+    return DataPage.of(parts, data, false);
   }
 
   /// A page that follows `/v1/events` of the server that it came from, as HTML.

@@ -10,6 +10,7 @@ import io.raftctl.linearizability.Verdict.Attempt;
 import io.raftctl.linearizability.Verdict.Illegal;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A self-contained page that shows why a history is not linearizable. Operations are bars, in one
@@ -28,28 +29,21 @@ public final class CounterexamplePage {
   /// @param title names the history
   /// @param reason a likely cause; empty if none is known
   public static String of(String title, History history, Illegal illegal, String reason) {
-    JsonObject data = data(history, illegal);
-    data.put("title", title);
-    data.put("reason", reason);
-    return DataPage.of(PARTS, JsonWriter.string(data));
-  }
-
-  private static JsonObject data(History history, Illegal illegal) {
     JsonObject data = new JsonObject();
     data.put("key", illegal.key());
     data.put("unit", history.timeUnit().name().toLowerCase(Locale.ROOT));
     data.put("needsNanos", history.needsNanos());
-    data.put(
-        "operations", array(illegal.prefix().stream().map(CounterexamplePage::operation).toList()));
+    data.put("operations", array(illegal.prefix(), CounterexamplePage::operation));
     data.put("culprit", illegal.culprit());
-    data.put(
-        "attempts", array(illegal.attempts().stream().map(CounterexamplePage::attempt).toList()));
-    data.put("faults", array(history.faults().stream().map(CounterexamplePage::fault).toList()));
-    return data;
+    data.put("attempts", array(illegal.attempts(), CounterexamplePage::attempt));
+    data.put("faults", array(history.faults(), CounterexamplePage::fault));
+    data.put("title", title);
+    data.put("reason", reason);
+    return DataPage.of(PARTS, JsonWriter.string(data), false);
   }
 
-  private static JsonArray array(List<JsonObject> objects) {
-    return new JsonArray(objects);
+  private static <T> JsonArray array(List<T> values, Function<T, JsonObject> toJson) {
+    return new JsonArray(values.stream().map(toJson).toList());
   }
 
   private static JsonObject operation(Operation operation) {

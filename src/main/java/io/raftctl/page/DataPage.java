@@ -26,10 +26,6 @@ public final class DataPage {
   ///   `.js` and `.json`. A `.json` file becomes a constant of the script, such as `TEXTS` for
   ///   `a/texts.json`
   /// @param json the data, an object with the field `title`
-  static String of(List<String> parts, String json) {
-    return of(parts, json, false);
-  }
-
   /// @param live whether the page may send requests to the server that it came from
   static String of(List<String> parts, String json, boolean live) {
     String style = resource("common.css") + joined(parts, ".css");

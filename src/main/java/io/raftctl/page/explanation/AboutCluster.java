@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /// Which nodes are connected, whether writes work, and why: the headline of the page.
 final class AboutCluster {
@@ -71,33 +70,27 @@ final class AboutCluster {
     } else if (cluster.silent().isEmpty() && !cluster.refusesWrites()) {
       reasons.add(election(cluster));
     }
-    Set<NodeId> all = cluster.all().keySet();
     for (Obstacle obstacle : Obstacle.values()) {
-      List<NodeId> nodes = all.stream().filter(it -> has(obstacle, cluster.state(it))).toList();
-      if (!nodes.isEmpty()) {
-        reasons.add(say("cluster." + obstacle.word(), Map.of("nodes", nodes)));
-      }
+      addFault(reasons, obstacle.word(), cluster.nodes(it -> has(obstacle, it)));
     }
-    List<NodeId> down =
-        all.stream()
-            .filter(it -> !cluster.state(it).up() && !has(Obstacle.NETWORK, cluster.state(it)))
-            .toList();
-    if (!down.isEmpty()) {
-      reasons.add(say("cluster.down", Map.of("nodes", down)));
-    }
-    List<NodeId> paused =
-        all.stream().filter(it -> cluster.state(it).up() && cluster.state(it).paused()).toList();
-    if (!paused.isEmpty()) {
-      reasons.add(say("cluster.paused", Map.of("nodes", paused)));
-    }
+    addFault(reasons, "down", cluster.nodes(it -> !it.up() && !has(Obstacle.NETWORK, it)));
+    addFault(reasons, "paused", cluster.nodes(it -> it.up() && it.paused()));
     String cut = CutLinks.of(cluster.all());
     if (!cut.isEmpty()) {
       reasons.add(say("cut", Map.of("links", cut)));
     }
-    for (NodeId node : cluster.stale()) {
-      reasons.add(say("cluster.stale", Map.of("node", node, "term", cluster.state(node).term())));
+    for (NodeId node : cluster.nodes(it -> it.role().equals("leader") && it.answers())) {
+      if (!node.equals(cluster.leader())) {
+        reasons.add(say("cluster.stale", Map.of("node", node, "term", cluster.state(node).term())));
+      }
     }
     return reasons;
+  }
+
+  private static void addFault(List<Sentence> reasons, String fault, List<NodeId> nodes) {
+    if (!nodes.isEmpty()) {
+      reasons.add(say("cluster." + fault, Map.of("nodes", nodes)));
+    }
   }
 
   /// Whether a node has this obstacle now. A node that does not answer had its last one before.
@@ -112,19 +105,13 @@ final class AboutCluster {
     }
     long commit = cluster.committed().last();
     long count = state.last() - commit;
-    return count <= 0
-        ? say("cluster.done", Map.of("node", leader, "term", state.term()))
-        : say(
-            "cluster.open",
-            Map.of(
-                "node",
-                leader,
-                "term",
-                state.term(),
-                "entries",
-                Texts.upper(Texts.range(commit + 1, state.last())),
-                "count",
-                count));
+    if (count <= 0) {
+      return say("cluster.done", Map.of("node", leader, "term", state.term()));
+    }
+    String entries = Texts.upper(Texts.range(commit + 1, state.last()));
+    return say(
+        "cluster.open",
+        Map.of("node", leader, "term", state.term(), "entries", entries, "count", count));
   }
 
   /// Why there is no leader: no majority is connected, candidates ask for votes, or no election

@@ -16,8 +16,7 @@ final class AboutEntry {
 
   /// @param name the entry with its content
   static Explanation of(EntryId entry, String name, ClusterSummary cluster) {
-    List<NodeId> holders =
-        cluster.all().keySet().stream().filter(it -> has(cluster.state(it), entry)).toList();
+    List<NodeId> holders = cluster.nodes(it -> has(it, entry));
     List<Sentence> sentences = new ArrayList<>(List.of(commit(entry, holders, cluster)));
     if (!holders.isEmpty() && cluster.unrecorded().isEmpty()) {
       sentences.add(say("entry.held", Map.of("nodes", holders)));

@@ -42,13 +42,9 @@ final class AboutNode {
               node.last() == 0 ? "log.empty" : node.commit() == 0 ? "log" : "log.committed",
               Map.of("last", node.last(), "commit", node.commit(), "applied", node.applied())));
     }
-    return new Explanation(
-        say(
-                node.answers() ? "node.term" : "node",
-                Map.of(
-                    "node", id, "state", isUnreached ? "not reached" : state, "term", node.term()))
-            .text(),
-        sentences);
+    Map<String, ?> title =
+        Map.of("node", id, "state", isUnreached ? "not reached" : state, "term", node.term());
+    return new Explanation(say(node.answers() ? "node.term" : "node", title).text(), sentences);
   }
 
   private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {
@@ -69,17 +65,11 @@ final class AboutNode {
       name = leader == null ? "waiting" : "follower";
     }
     long due = node.unrecorded() ? 0 : node.timeout().dueMicros();
+    String left = Texts.duration(Math.max(0, due - atMicros));
+    String known = leader == null ? "" : leader.toString();
     return say(
         "node." + name + (due > 0 ? ".due" : ""),
-        Map.of(
-            "votes",
-            node.votes(),
-            "need",
-            needed(node),
-            "leader",
-            leader == null ? "" : leader,
-            "left",
-            Texts.duration(Math.max(0, due - atMicros))));
+        Map.of("votes", node.votes(), "need", needed(node), "leader", known, "left", left));
   }
 
   /// The number of votes that a candidate needs. A pre-candidate with an empty log first waits some

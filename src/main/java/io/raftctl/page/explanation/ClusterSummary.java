@@ -5,7 +5,6 @@ import io.raftctl.api.Observation;
 import io.raftctl.events.NodeState;
 import io.raftctl.events.Obstacle;
 import io.raftctl.raft.NodeId;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Which voters are connected, and which of them leads a majority.
@@ -23,20 +23,16 @@ import org.jspecify.annotations.Nullable;
 /// @param all the members, and removed nodes that still run. Nodes that wait to be added are left
 ///   out
 /// @param voters the voters by the newest log, which is the one that would win an election
-/// @param need the size of a majority
 /// @param leader the leader that a majority follows, or null
 /// @param reach the voters that are connected with the leader, or with the best connected voter
-/// @param stale other nodes that act as the leader
 /// @param committed the committed entries so far. A leader may not know yet that they are committed
 /// @param led whether a node has had a leader so far
 /// @param late the nodes that may have run before their first known event, see [LateNodes]
 record ClusterSummary(
     NavigableMap<NodeId, NodeState> all,
     List<NodeId> voters,
-    int need,
     @Nullable NodeId leader,
     List<NodeId> reach,
-    List<NodeId> stale,
     CommittedLog committed,
     boolean led,
     Set<NodeId> late) {
@@ -54,14 +50,7 @@ record ClusterSummary(
     TreeMap<NodeId, NodeState> all = new TreeMap<>(nodes);
     all.entrySet()
         .removeIf(node -> !voters.contains(node.getKey()) && !isShownWithoutVote(node.getValue()));
-    int need = voters.size() / 2 + 1;
-    List<NodeId> leaders = new ArrayList<>();
-    all.forEach(
-        (id, node) -> {
-          if (node.role().equals("leader") && node.answers()) {
-            leaders.add(id);
-          }
-        });
+
     NodeId leader = leader(voters, all);
     List<NodeId> reach =
         leader != null
@@ -70,8 +59,7 @@ record ClusterSummary(
                 .map(id -> around(id, voters, all))
                 .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
-    leaders.remove(leader);
-    return new ClusterSummary(all, voters, need, leader, reach, leaders, committed, led, late);
+    return new ClusterSummary(all, voters, leader, reach, committed, led, late);
   }
 
   /// Whether to show a node that is not a voter. It must know the members, and run or be a learner.
@@ -120,6 +108,16 @@ record ClusterSummary(
         cutLinks);
   }
 
+  /// The size of a majority.
+  int need() {
+    return voters.size() / 2 + 1;
+  }
+
+  /// The nodes whose state meets a condition, by id.
+  List<NodeId> nodes(Predicate<NodeState> condition) {
+    return all.keySet().stream().filter(id -> condition.test(state(id))).toList();
+  }
+
   /// The number of connected voters that confirm entries, so that the leader can commit them.
   int confirming() {
     return (int) reach.stream().filter(id -> !has(id, Obstacle.DISK, Obstacle.VOTE)).count();
@@ -137,7 +135,7 @@ record ClusterSummary(
         leader != null
             ? state(leader).obstacle() == null
             : reach.stream().anyMatch(id -> !has(id, Obstacle.DAMAGE, Obstacle.VOTE));
-    return reach.size() >= need && (confirming() < need || !canLead);
+    return reach.size() >= need() && (confirming() < need() || !canLead);
   }
 
   /// How many of the connected voters may fail, whichever they are, while the others can still
@@ -145,7 +143,7 @@ record ClusterSummary(
   /// higher, but never lower. The script of the page counts in the same way (`spareVoters` in
   /// `basics.js`).
   int spare() {
-    int spare = confirming() - need;
+    int spare = confirming() - need();
     while (spare > 0 && successors(spare) < spare) {
       spare--;
     }
@@ -159,7 +157,7 @@ record ClusterSummary(
     return reach.stream()
         .filter(id -> !id.equals(leader))
         .map(id -> around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
-        .filter(held -> held - (failures - 1) >= need)
+        .filter(held -> held - (failures - 1) >= need())
         .count();
   }
 
@@ -181,12 +179,7 @@ record ClusterSummary(
   /// The nodes whose logs at this moment are unknown.
   List<NodeId> unrecorded() {
     TreeSet<NodeId> nodes = new TreeSet<>(silent());
-    all.forEach(
-        (id, node) -> {
-          if (node.unrecorded()) {
-            nodes.add(id);
-          }
-        });
+    nodes.addAll(nodes(NodeState::unrecorded));
     return List.copyOf(nodes);
   }
 

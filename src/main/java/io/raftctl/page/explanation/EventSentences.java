@@ -43,10 +43,6 @@ final class EventSentences {
     return contents.keySet().stream().filter(it -> it.index() == index).toList();
   }
 
-  @Nullable String command(long call) {
-    return commands.get(call);
-  }
-
   /// The sentence for the next event; null if it needs none.
   ///
   /// @param was the state of the node before the event; null before the node's first state
@@ -137,25 +133,16 @@ final class EventSentences {
     String refuses =
         Texts.phrase(real ? "refuses.vote" : "refuses.pre-vote", Map.of("node", node, "to", to));
     VoteRefusal because = vote.because();
-    return because == null
-        ? say("refusal", Map.of("refuses", refuses))
-        : say(
-            "refusal." + because.reason().name().toLowerCase(Locale.ROOT),
-            Map.of(
-                "refuses",
-                refuses,
-                "to",
-                to,
-                "term",
-                message.term(),
-                "ownTerm",
-                because.own().term(),
-                "ownIndex",
-                because.own().index(),
-                "theirTerm",
-                because.theirs().term(),
-                "theirIndex",
-                because.theirs().index()));
+    if (because == null) {
+      return say("refusal", Map.of("refuses", refuses));
+    }
+    Map<String, Object> values = new TreeMap<>(Map.of("refuses", refuses, "to", to));
+    values.put("term", message.term());
+    values.put("ownTerm", because.own().term());
+    values.put("ownIndex", because.own().index());
+    values.put("theirTerm", because.theirs().term());
+    values.put("theirIndex", because.theirs().index());
+    return say("refusal." + because.reason().name().toLowerCase(Locale.ROOT), values);
   }
 
   private Sentence appends(NodeId node, EntryId id) {

@@ -1,8 +1,7 @@
 package io.raftctl.page.explanation;
 
 import com.grack.nanojson.JsonObject;
-import com.grack.nanojson.JsonParser;
-import com.grack.nanojson.JsonParserException;
+import io.raftctl.api.Json;
 import io.raftctl.page.DataPage;
 import java.util.Collection;
 import java.util.List;
@@ -24,17 +23,10 @@ final class Texts {
   /// `"a b"` is one word of a command.
   private static final Pattern WORD = Pattern.compile("\"(?:\\\\[^\n]|[^\"\\\\])*\"|[^ \t\r\n]+");
 
-  private static final JsonObject ALL = read();
+  private static final JsonObject ALL =
+      Objects.requireNonNull(Json.object(DataPage.resource("cluster/texts.json")), "texts.json");
 
   private Texts() {}
-
-  private static JsonObject read() {
-    try {
-      return JsonParser.object().from(DataPage.resource("cluster/texts.json"));
-    } catch (JsonParserException e) {
-      throw new IllegalStateException("texts.json in the jar is damaged", e);
-    }
-  }
 
   private static JsonObject template(String name) {
     return Objects.requireNonNull(ALL.getObject("sentences").getObject(name), name);
