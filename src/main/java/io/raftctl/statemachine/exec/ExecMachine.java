@@ -35,7 +35,7 @@ public final class ExecMachine implements ExternalMachine {
 
   private final ExecSettings settings;
   private final Consumer<String> log;
-  private final Dialect dialect;
+  private final boolean isJsonl;
   private final Replies replies = new Replies();
   private final Health health = new Health();
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -48,7 +48,7 @@ public final class ExecMachine implements ExternalMachine {
   private volatile boolean greeted;
   private volatile boolean closed;
 
-  // The fields from here on belong to the applying thread.
+  // The following fields belong to the applying thread.
   private @Nullable ExecState base;
   private boolean changed;
   private long term;
@@ -61,7 +61,7 @@ public final class ExecMachine implements ExternalMachine {
   public ExecMachine(ExecSettings settings, Consumer<String> log) {
     this.settings = settings;
     this.log = log;
-    this.dialect = Dialect.of(settings.protocol());
+    this.isJsonl = settings.protocol() == Protocol.JSONL;
   }
 
   /// Starts the program ahead of its first use.
@@ -147,7 +147,7 @@ public final class ExecMachine implements ExternalMachine {
   /// Whether the program has not yet said what it supports, in its answer to `hello`. Until then,
   /// [#savable] and [#readable] are false.
   public boolean starting() {
-    return settings.protocol() == Protocol.JSONL && !greeted;
+    return isJsonl && !greeted;
   }
 
   /// Whether the program answers reads.
@@ -177,7 +177,10 @@ public final class ExecMachine implements ExternalMachine {
 
   @Override
   public Reply apply(long index, byte[] command) {
-    Reply reply = ask(index, running -> dialect.apply(running, term, index, command));
+    Reply reply =
+        isJsonl
+            ? ask(index, running -> JsonlDialect.apply(running, term, index, command))
+            : ask(index, running -> LinesDialect.apply(running, index, command));
     changed = true;
     highest = Math.max(highest, index);
     health.reached(index);
@@ -194,7 +197,7 @@ public final class ExecMachine implements ExternalMachine {
   @Override
   public Reply query(byte[] command) {
     return features.queries()
-        ? ask(0, running -> dialect.query(running, command))
+        ? ask(0, running -> JsonlDialect.query(running, command))
         : Reply.no("the program that is the state machine answers no reads; submit the command");
   }
 
@@ -204,7 +207,7 @@ public final class ExecMachine implements ExternalMachine {
     if (running == null) {
       started();
     } else if (running.ended()) {
-      throw lost(running, "it ended between two commands");
+      throw stateLost(running, "it ended between two commands");
     } else {
       health.idle();
     }
@@ -212,15 +215,16 @@ public final class ExecMachine implements ExternalMachine {
 
   @Override
   public State state() {
+    assert isJsonl : "the protocol 'lines' has no snapshots";
     if (!changed && base != null) {
       return base;
     }
-    return new ExecState(ask(0, dialect::save));
+    return new ExecState(ask(0, JsonlDialect::save));
   }
 
   @Override
   public State read(InputStream written) throws IOException {
-    if (settings.protocol() == Protocol.LINES) {
+    if (!isJsonl) {
       throw new IOException("--exec-protocol lines has no snapshots; use --exec-protocol jsonl");
     }
     return ExecState.read(written);
@@ -255,7 +259,7 @@ public final class ExecMachine implements ExternalMachine {
     try {
       return question.put(running);
     } catch (ProgramEndedException e) {
-      throw lost(running, e.getMessage() + (index == 0 ? "" : ", at entry " + index));
+      throw stateLost(running, e.getMessage() + (index == 0 ? "" : ", at entry " + index));
     } finally {
       health.answered();
     }
@@ -277,12 +281,14 @@ public final class ExecMachine implements ExternalMachine {
         if (closed) {
           throw new ProgramEndedException("the node stops");
         }
-        fresh.awaitReady(); // Here, this time does not count as time of a command.
-        greet(fresh);
+        fresh.awaitReady(); // The start does not count as the time of a command.
+        if (isJsonl) {
+          greet(fresh);
+        }
         running = fresh;
         health.started(fresh::pid);
       } catch (ProgramEndedException e) {
-        note(fresh, String.valueOf(e.getMessage()));
+        recordEnd(fresh, String.valueOf(e.getMessage()));
       }
     }
     return running;
@@ -291,24 +297,24 @@ public final class ExecMachine implements ExternalMachine {
   private void greet(Program fresh) throws ProgramEndedException {
     health.asked(0);
     try {
-      features = dialect.greet(fresh, settings);
+      features = JsonlDialect.greet(fresh, settings);
       greeted = true;
       if (base != null) {
-        dialect.restore(fresh, base.text());
+        JsonlDialect.restore(fresh, base.text());
       }
     } finally {
       health.answered();
     }
   }
 
-  private MachineLostException lost(Program running, String why) {
-    note(running, why);
+  private MachineLostException stateLost(Program running, String why) {
+    recordEnd(running, why);
     changed = false;
     return new MachineLostException(why);
   }
 
   /// Records the end of a program, and plans the pause before the next start.
-  private void note(@Nullable Program ended, String why) {
+  private void recordEnd(@Nullable Program ended, String why) {
     if (ended != null) {
       ended.close();
     }

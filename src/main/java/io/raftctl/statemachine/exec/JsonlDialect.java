@@ -12,19 +12,19 @@ import java.util.Base64;
 /// One JSON object a line in each direction. `docs/use/exec.md` defines them.
 ///
 /// A command that is not UTF-8 is sent as `commandBase64`. An answer must be an object with the
-/// fields for its request; unknown fields are ignored.
-final class JsonlDialect implements Dialect {
+/// fields for its request; unknown fields are ignored. A line depends only on the command and its
+/// place in the log, so it is the same on every node.
+final class JsonlDialect {
   private static final int VERSION = 1;
   private static final int QUOTED_MAX = 80;
-
-  private static final Reply TOO_LONG =
-      Reply.no("the program has run it, and its reply is over 1 MiB and not kept");
 
   private static final Reply NO_TEXT =
       Reply.no("the program has run it, and its reply is not valid Unicode and not kept");
 
-  @Override
-  public ProgramFeatures greet(Program program, ExecSettings settings)
+  private JsonlDialect() {}
+
+  /// Determines the features of a program that has just started.
+  static ProgramFeatures greet(Program program, ExecSettings settings)
       throws ProgramEndedException {
     JsonStringWriter hello = message("hello").value("version", VERSION);
     JsonObject answer = ask(program, hello.value("node", settings.node()));
@@ -35,25 +35,22 @@ final class JsonlDialect implements Dialect {
         answer.getBoolean("queries", false), answer.getBoolean("snapshots", false));
   }
 
-  @Override
-  public Reply apply(Program program, long term, long index, byte[] command)
+  static Reply apply(Program program, long term, long index, byte[] command)
       throws ProgramEndedException {
     JsonStringWriter line = message("apply").value("index", index).value("term", term);
     return reply(program.ask(bytes(command(line, command))), "entry " + index);
   }
 
-  @Override
-  public Reply query(Program program, byte[] command) throws ProgramEndedException {
+  static Reply query(Program program, byte[] command) throws ProgramEndedException {
     return reply(program.ask(bytes(command(message("query"), command))), "the query");
   }
 
-  @Override
-  public String save(Program program) throws ProgramEndedException {
+  static String save(Program program) throws ProgramEndedException {
     return text(ask(program, message("snapshot")), "state");
   }
 
-  @Override
-  public void restore(Program program, String state) throws ProgramEndedException {
+  /// Restores a state from [#save]. The program has not run any command yet.
+  static void restore(Program program, String state) throws ProgramEndedException {
     JsonObject answer = ask(program, message("restore").value("state", state));
     if (!answer.getBoolean("ok", true)) {
       throw new ProgramEndedException("it refused to restore its own snapshot");
@@ -88,7 +85,7 @@ final class JsonlDialect implements Dialect {
         return Reply.no("the program ran " + asked + ", but \"ok\" is neither true nor false");
       }
       if (text.length() > LinesDialect.REPLY_BYTES_MAX) {
-        return TOO_LONG;
+        return LinesDialect.TOO_LONG;
       }
       return StandardCharsets.UTF_8.newEncoder().canEncode(text)
           ? new Reply(json.getBoolean("ok", true), text)

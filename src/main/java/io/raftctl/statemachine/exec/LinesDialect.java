@@ -2,9 +2,10 @@ package io.raftctl.statemachine.exec;
 
 import io.raftctl.statemachine.Reply;
 
-/// Each command is a line, and the answering line is the reply.
-final class LinesDialect implements Dialect {
-  /// The largest reply: in bytes here, and in characters in [JsonlDialect].
+/// Each command is a line, and the answering line is the reply. There are no queries and no
+/// snapshots.
+final class LinesDialect {
+  /// The largest reply: in bytes in this protocol, and in characters in [JsonlDialect].
   static final int REPLY_BYTES_MAX = 1 << 20;
 
   // The replicated state contains these replies, so nodes of all releases must use the same texts.
@@ -12,20 +13,15 @@ final class LinesDialect implements Dialect {
       Reply.no(
           "not run: the program takes one line a command, and this one has several; encode line"
               + " breaks, or use --exec-protocol jsonl");
-  private static final Reply TOO_LONG =
+  static final Reply TOO_LONG =
       Reply.no("the program has run it, and its reply is over 1 MiB and not kept");
 
   private static final Reply NO_TEXT =
       Reply.no("the program has run it, and its reply is not UTF-8 and not kept");
 
-  @Override
-  public ProgramFeatures greet(Program program, ExecSettings settings) {
-    return ProgramFeatures.NONE;
-  }
+  private LinesDialect() {}
 
-  @Override
-  public Reply apply(Program program, long term, long index, byte[] command)
-      throws ProgramEndedException {
+  static Reply apply(Program program, long index, byte[] command) throws ProgramEndedException {
     for (byte each : command) {
       if (each == '\n') {
         return SEVERAL_LINES;
@@ -41,20 +37,5 @@ final class LinesDialect implements Dialect {
     }
     String text = ProgramOutput.text(line);
     return text == null ? NO_TEXT : Reply.ok(text);
-  }
-
-  @Override
-  public Reply query(Program program, byte[] command) {
-    throw new IllegalStateException("the protocol 'lines' has no queries");
-  }
-
-  @Override
-  public String save(Program program) {
-    throw new IllegalStateException("the protocol 'lines' has no snapshots");
-  }
-
-  @Override
-  public void restore(Program program, String state) throws ProgramEndedException {
-    throw new ProgramEndedException("it cannot load a snapshot; use --exec-protocol jsonl");
   }
 }

@@ -57,7 +57,7 @@ final class Program implements AutoCloseable {
   private volatile boolean closed;
   private volatile boolean inputClosed;
 
-  // The fields from here on belong to the asking thread.
+  // The following fields belong to the asking thread.
   private ByteArrayOutputStream line = new ByteArrayOutputStream();
   private boolean tooLong;
   private byte @Nullable [] first;
@@ -75,9 +75,7 @@ final class Program implements AutoCloseable {
     this.fromProgram = process.getInputStream();
     this.tree = new ProcessTree(process.pid());
     this.errorReader =
-        thread(
-            "program-err-" + process.pid(),
-            new ProgramErrorLog(process.getErrorStream(), log)::run);
+        thread("program-err-", new ProgramErrorLog(process.getErrorStream(), log)::run);
   }
 
   /// Starts the program.
@@ -87,16 +85,14 @@ final class Program implements AutoCloseable {
     UserProgram script =
         UserProgram.ofScript(settings.command(), Map.of("RAFTCTL_NODE", settings.node()));
     try {
-      Program program = new Program(script.startWithPipes(), log);
-      program.errorReader.start();
-      return program;
+      return new Program(script.startWithPipes(), log);
     } catch (IOException e) {
       throw new ProgramEndedException("sh cannot be started: " + e.getMessage());
     }
   }
 
-  private static Thread thread(String name, Runnable action) {
-    return Thread.ofPlatform().daemon().name(name).unstarted(action);
+  private Thread thread(String prefix, Runnable action) {
+    return Thread.ofPlatform().daemon().name(prefix + process.pid()).start(action);
   }
 
   /// The process that answers, as far as this can be determined. The search starts at the shell and
@@ -141,7 +137,8 @@ final class Program implements AutoCloseable {
   ProgramOutput ask(byte[] question) throws ProgramEndedException {
     read();
     if (lines > 0) {
-      log.accept("the program wrote %s without a command".formatted(count()));
+      String count = lines == 1 ? "1 line" : lines + " lines";
+      log.accept("the program wrote " + count + " without a command");
       first = null;
       lines = 0;
     }
@@ -151,8 +148,7 @@ final class Program implements AutoCloseable {
     } else {
       // The program may answer before it has read everything, and then both sides would wait for
       // each other.
-      writer = thread("program-in-" + process.pid(), () -> write(question));
-      writer.start();
+      writer = thread("program-in-", () -> write(question));
     }
     int idle = 0;
     long slept = 0;
@@ -199,10 +195,6 @@ final class Program implements AutoCloseable {
   /// Whether a program with this activity goes on without a new command.
   private static boolean continues(Activity now) {
     return now == Activity.BUSY || now == Activity.SLEEPS;
-  }
-
-  private String count() {
-    return lines == 1 ? "1 line" : lines + " lines";
   }
 
   /// Whether the answer is complete.

@@ -1,7 +1,7 @@
 /// A state machine that runs as a separate program, in any language.
 ///
 /// ```
-///   ExecMachine  --ask-->  Dialect (lines or jsonl)  -->  Program (one run of the process)
+///   ExecMachine  --ask-->  a dialect (lines, jsonl)  -->  Program (one run of the process)
 ///        |                                                   |
 ///     Replies (compared between nodes)                   ProgramErrorLog (its standard error)
 /// ```
