@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// linearizable read (thesis §6.4), and waits for its answer.
 ///
 /// The loop's thread owns it, except for [#isOver] and [#wasOver].
-final class CatchUp {
+public final class CatchUp {
   /// A read without an answer is repeated after this time.
   private static final long READ_TICKS_MAX = 10_000;
 
@@ -35,7 +35,7 @@ final class CatchUp {
   private volatile boolean wasOver;
 
   /// @param toCore takes an input for the next turn
-  CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
+  public CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
     this.pending = pending;
     this.toCore = toCore;
   }
@@ -43,7 +43,7 @@ final class CatchUp {
   /// The node has taken a turn.
   ///
   /// @param leaderNow the leader of `termNow`, or null if the node knows none
-  void turned(long termNow, @Nullable NodeId leaderNow) {
+  public void turned(long termNow, @Nullable NodeId leaderNow) {
     if (termNow != term || !Objects.equals(leaderNow, leader)) {
       term = termNow;
       leader = leaderNow;
@@ -70,12 +70,12 @@ final class CatchUp {
   }
 
   /// Whether it has applied all that. False while it knows no leader. Any thread may call this.
-  boolean isOver() {
+  public boolean isOver() {
     return isOver;
   }
 
   /// Whether [#isOver] has been true since the start. Any thread may call this.
-  boolean wasOver() {
+  public boolean wasOver() {
     return wasOver;
   }
 }

@@ -1,6 +1,5 @@
 package io.raftctl.simulation;
 
-import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
@@ -10,7 +9,6 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
-import io.raftctl.statemachine.session.SessionCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,15 +33,12 @@ final class FinalAgreement {
   /// to about six seconds.
   private static final long HOLD_MICROS = 5_000_000;
 
-  /// The session of the writes that test whether the cluster works again.
-  private static final long PROBES = -1;
-
-  /// The client of these writes; the clients of the workload are numbered from 1.
+  /// The client of the writes that test whether the cluster works again. The clients of the
+  /// workload are numbered from 1.
   private static final long PROBER = 0;
 
   private final SimulatedCluster world;
   private final SortedMap<NodeId, SimulatedNode> nodes;
-  private long probes;
   private boolean probePending;
   private boolean probeDone;
 
@@ -139,9 +134,7 @@ final class FinalAgreement {
         ClientHistory.Call call =
             world.history().call(PROBER, "put", "k0", "probe", world.nowMicros());
         byte[] command = "put k0 probe".getBytes(StandardCharsets.UTF_8);
-        node.submit(
-            new SessionCommand.Plain(new RequestId(PROBES, ++probes), command),
-            outcome -> onProbed(call, outcome));
+        node.submit(null, command, outcome -> onProbed(call, outcome));
       }
     }
   }

@@ -72,15 +72,15 @@ final class NodeRun implements AutoCloseable {
   final NodeStorage storage;
   final NodeLoop loop;
 
-  /// Null if the state machine is an external program.
-  final @Nullable SimulatedStore clientStore;
+  final ServedRun served;
+  final SimulatedServices services;
 
   private final NodeInvariants invariants;
   private final TurnWatch watch;
   private final TurnWork work;
 
   /// The addresses of the members in `followed`, the configuration after the last turn.
-  private SortedMap<NodeId, Address> memberAddresses;
+  private final SortedMap<NodeId, Address> memberAddresses = new TreeMap<>();
 
   private Configuration followed;
 
@@ -97,6 +97,9 @@ final class NodeRun implements AutoCloseable {
 
   /// The time of the next wake-up for a tick, if no input comes before.
   private long wakeMicros = NEVER;
+
+  /// Grows when a pause delays an action, and when the node loads a snapshot.
+  long disturbances;
 
   boolean turnPlanned;
   boolean stepPlanned;
@@ -171,9 +174,10 @@ final class NodeRun implements AutoCloseable {
             Duration.ofNanos(1_000 * node.tickMicros()),
             line -> world.note(id, id + ": " + line));
     followed = raft.members();
-    memberAddresses = MemberAddresses.of(followed, settings());
-    clientStore =
-        world.config().core().appliesAsync() ? null : new SimulatedStore(node, this, observed);
+    memberAddresses.putAll(MemberAddresses.of(followed, settings()));
+    served = new ServedRun(node, this);
+    boolean isExternal = world.config().core().appliesAsync();
+    services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
   }
 
   private RaftConfig config() {
@@ -291,7 +295,7 @@ final class NodeRun implements AutoCloseable {
   }
 
   /// Records whether a client is refused.
-  Consumer<Answer> watched(Consumer<Answer> done) {
+  Consumer<Answer> watched(Consumer<? super Answer> done) {
     return outcome -> {
       switch (outcome) {
         case Answer.NotApplied _ -> watch.refuses();
@@ -351,9 +355,11 @@ final class NodeRun implements AutoCloseable {
     }
     if (!raft.members().equals(followed)) {
       followed = raft.members();
-      memberAddresses = MemberAddresses.of(followed, settings());
+      memberAddresses.clear();
+      memberAddresses.putAll(MemberAddresses.of(followed, settings()));
     }
     node.turned(loop);
+    served.turned();
     if (raft.term() != term || !raft.role().equals(role)) {
       world.note(id, id + " is " + raft.role() + " of term " + raft.term());
     }
@@ -440,6 +446,7 @@ final class NodeRun implements AutoCloseable {
     }
     long paused = node.pausedUntilMicros() - world.nowMicros();
     if (paused > 0) {
+      disturbances++;
       delay(paused, action);
       return;
     }
@@ -502,9 +509,7 @@ final class NodeRun implements AutoCloseable {
   void begin() {
     planWaking();
     introduceAgain();
-    if (clientStore != null) {
-      clientStore.begin();
-    }
+    services.begin();
   }
 
   private void introduceAgain() {
@@ -515,6 +520,6 @@ final class NodeRun implements AutoCloseable {
 
   @Override
   public void close() {
-    pending.close();
+    served.close();
   }
 }

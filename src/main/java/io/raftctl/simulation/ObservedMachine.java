@@ -104,14 +104,9 @@ final class ObservedMachine implements StoreMachine {
     return machine.query(text.getBytes(StandardCharsets.UTF_8)).text();
   }
 
-  /// The keys with their revisions; see [KeyValueStore#keySpace].
-  @Nullable KeySpace keySpace() {
-    return machine.keySpace();
-  }
-
-  /// See [KeyValueStore#onChange]. Only a machine that never loses its state keeps the listener.
-  void onChange(Runnable listener) {
-    machine.onChange(listener);
+  /// The store itself. A machine that loses its state replaces it.
+  KeyValueStore keys() {
+    return machine;
   }
 
   @Override

@@ -24,9 +24,9 @@ final class RandomStoreRequests {
     this.known = known;
   }
 
-  /// Whether requests of the store's clients, or their leases, may change this key.
+  /// Whether requests of the store's clients, their leases or their locks may change this key.
   static boolean mayWrite(String key) {
-    return key.startsWith("s") || key.startsWith("lease ");
+    return key.startsWith("s") || key.startsWith("lease ") || key.startsWith("lock");
   }
 
   private Bytes key() {

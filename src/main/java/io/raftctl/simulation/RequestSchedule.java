@@ -71,13 +71,14 @@ final class RequestSchedule {
   /// A use of the store with revisions.
   static Request ofStore(RandomGenerator random) {
     return new Request.Store(
-        switch (random.nextInt(16)) {
+        switch (random.nextInt(18)) {
           case 0 -> StoreRequest.COMPACT;
-          case 1 -> StoreRequest.WATCH;
-          case 2, 3 -> StoreRequest.LEASE;
-          case 4, 5 -> StoreRequest.DELETE;
-          case 6, 7, 8 -> StoreRequest.READ;
-          case 9, 10, 11, 12 -> StoreRequest.TXN;
+          case 1 -> StoreRequest.LOCK;
+          case 2, 3 -> StoreRequest.WATCH;
+          case 4, 5 -> StoreRequest.LEASE;
+          case 6, 7 -> StoreRequest.DELETE;
+          case 8, 9, 10 -> StoreRequest.READ;
+          case 11, 12, 13, 14 -> StoreRequest.TXN;
           default -> StoreRequest.PUT;
         });
   }

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
@@ -175,7 +174,9 @@ public final class ScriptedWorld {
       if (cluster.config().links().areLong()) {
         agreement.requireStable();
       }
-      leader().ifPresent(leader -> workload.store().checkAtEnd(cluster.node(leader), this::pass));
+      if (leader().isPresent()) {
+        workload.store().checkAtEnd(this::pass);
+      }
     }
     workload.checkAtEnd();
     recoverOne();
@@ -251,9 +252,9 @@ public final class ScriptedWorld {
     SortedSet<String> cutLinks = cluster.network().cutLinks();
     List<NodeReport> reports = new ArrayList<>();
     for (SimulatedNode node : machines) {
-      Raft raft = node.raft();
-      if (raft != null && node.pausedUntilMicros() <= nowMicros()) {
-        reports.add(report(node, raft, cutLinks));
+      NodeReport report = node.report(cutLinks);
+      if (report != null) {
+        reports.add(report);
       }
     }
     Configuration members =
@@ -265,21 +266,6 @@ public final class ScriptedWorld {
     TreeSet<String> voters = new TreeSet<>();
     members.voters().forEach(voter -> voters.add(voter.value()));
     return new Observation(voters, reports);
-  }
-
-  private static NodeReport report(SimulatedNode node, Raft raft, SortedSet<String> cutLinks) {
-    NodeId leader = raft.leader();
-    return new NodeReport(
-        node.id().value(),
-        Role.of(raft.role()),
-        raft.term(),
-        leader == null ? null : leader.value(),
-        raft.commitIndex(),
-        node.appliedIndex(),
-        raft.last().index(),
-        raft.last().term(),
-        false,
-        cutLinks);
   }
 
   /// The leader by [Observation#leader()].
@@ -363,7 +349,7 @@ public final class ScriptedWorld {
   /// @param at the node that is asked first; null for the leader
   public Answer submit(String command, @Nullable NodeId at, long micros) {
     SimulatedSession session = workload.newSession(known(), false);
-    SessionCommand once = SimulatedWrite.once(session, command);
+    SessionCommand.Once once = SimulatedWrite.once(session, command);
     long floor = workload.answeredIndex();
     Answer last =
         client.ask(command, at, micros, true, (node, answer) -> node.submit(once, answer));

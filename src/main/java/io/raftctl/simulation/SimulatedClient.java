@@ -9,7 +9,6 @@ import io.raftctl.simulation.script.Action;
 import io.raftctl.simulation.script.Action.Request;
 import io.raftctl.simulation.time.RandomSources;
 import io.raftctl.statemachine.session.RequestState;
-import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.CommandText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,6 +16,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /// A client that repeats its writes whenever this is allowed, until it has an answer or gives up.
+///
+/// It uses sessions in all the ways that the protocol allows: it orders its requests, repeats
+/// answered ones, cancels them, and asks nodes that do not lead. [ClientProcess] behaves like
+/// raftctl's own client.
 final class SimulatedClient {
   /// The most doublings of the wait before another attempt.
   private static final int BACKOFF_DOUBLINGS_MAX = 4;
@@ -92,19 +95,21 @@ final class SimulatedClient {
       long floor = mayBeOld ? 0 : workload.answeredIndex();
       ClientHistory.Call call = mayBeOld ? null : workload.ask(number, "get", key, null);
       byte[] query = CommandText.join(List.of("get", key)).getBytes(StandardCharsets.UTF_8);
-      target()
-          .read(
-              query,
-              consistency,
-              delayed(
-                  outcome -> {
-                    if (outcome instanceof Answer.Done done) {
-                      workload.onRead(call, key, floor, done.id().index(), done.reply());
-                    } else {
-                      workload.onNoRead(call);
-                    }
-                    ended.run();
-                  }));
+      SimulatedNode node = target();
+      long shownBefore = mayBeOld ? 0 : workload.shown().by(node.id());
+      node.read(
+          query,
+          consistency,
+          delayed(
+              outcome -> {
+                if (outcome instanceof Answer.Done done) {
+                  workload.onRead(call, key, floor, done.id().index(), done.reply());
+                  workload.shown().answers(node.id(), shownBefore, done.id().index());
+                } else {
+                  workload.onNoRead(call);
+                }
+                ended.run();
+              }));
     }
 
     private SimulatedNode target() {
@@ -210,35 +215,20 @@ final class SimulatedClient {
       write.session.givenUp(write.id);
       if (!write.doubtful) {
         workload.onNeverApplied(write);
-      } else if (random.nextBoolean()) {
-        cancel(write);
       } else {
-        ask(write);
+        askOutcome(write, random.nextBoolean());
       }
       ended.run();
     }
 
-    /// Cancels the request. After the answer, the request either has run or can never run.
-    private void cancel(SimulatedWrite write) {
-      SessionCommand cancel = new SessionCommand.Cancel(write.id, write.session.since());
+    /// @param cancels whether to cancel the request. After the answer, it then either has run or
+    ///   can never run
+    private void askOutcome(SimulatedWrite write, boolean cancels) {
       target()
-          .submit(
-              cancel,
-              delayed(
-                  outcome -> {
-                    if (outcome instanceof Answer.Known known) {
-                      onRequestState(write, known);
-                    } else {
-                      workload.onUnknown(write);
-                    }
-                  }));
-    }
-
-    private void ask(SimulatedWrite write) {
-      target()
-          .ask(
+          .outcome(
               write.id,
               write.session.since(),
+              cancels,
               delayed(
                   outcome -> {
                     if (outcome instanceof Answer.Known known) {

@@ -8,6 +8,7 @@ import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Raft;
 import io.raftctl.simulation.coverage.Mark;
+import io.raftctl.simulation.invariants.ShownStates;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.simulation.script.Action;
@@ -69,6 +70,7 @@ final class SimulatedClients {
   /// The indexes of acknowledged writes in ordered sessions, by session and sequence.
   private final SortedMap<Long, TreeMap<Long, Long>> ordered = new TreeMap<>();
 
+  private final ShownStates shown = new ShownStates("index");
   private final StoreClients store;
   private long lastSession;
   private long reads;
@@ -86,7 +88,8 @@ final class SimulatedClients {
   /// @param ended called when the client stops waiting for the answer
   void send(Action.Ask ask, Runnable ended) {
     if (ask.request() instanceof Action.Request.Store(StoreRequest kind)) {
-      store.send(ask.client() + "." + ask.number(), kind, ended);
+      store.send(ask.client() + "." + ask.number(), kind);
+      ended.run(); // Each request to the store has a client of its own.
       return;
     }
     clients
@@ -102,6 +105,10 @@ final class SimulatedClients {
   /// The clients that use revisions.
   StoreClients store() {
     return store;
+  }
+
+  ShownStates shown() {
+    return shown;
   }
 
   boolean stopped() {

@@ -1,7 +1,6 @@
 package io.raftctl.simulation;
 
 import io.raftctl.api.Address;
-import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
@@ -32,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// The nodes of a world with their time, network and disks. Other classes inject faults and send
 /// requests.
 final class SimulatedCluster implements World {
-  /// The session of the requests that nodes propose.
-  private static final long SERVERS = -2;
+  /// [SimulatedClients] numbers its sessions below this one.
+  private static final long FIRST_SESSION = 1L << 32;
 
   private final WorldConfig config;
   private final RunObservers observers;
@@ -47,7 +46,8 @@ final class SimulatedCluster implements World {
   private final ClusterStates states;
   private final SimulatedNetwork network;
   private long syncMicrosMax;
-  private long serverRequests;
+  private long nextSession = FIRST_SESSION;
+  private boolean isStoreUsed;
 
   SimulatedCluster(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
     this.config = config;
@@ -150,7 +150,7 @@ final class SimulatedCluster implements World {
     if (node != null && node.address().equals(there)) {
       node.learnAddress(from.id(), at);
       if (config.links().areLong()) {
-        network.introduce(to, from.id(), () -> measured(from, to, nowMicros() - sent));
+        carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
       }
     }
   }
@@ -278,7 +278,7 @@ final class SimulatedCluster implements World {
   public void introduce(SimulatedNode from, NodeId to, Address there) {
     Address at = from.address();
     long sent = nowMicros();
-    network.introduce(from.id(), to, () -> introduce(from, at, to, there, sent));
+    carry(from.id(), to, () -> introduce(from, at, to, there, sent), () -> {});
   }
 
   @Override
@@ -311,8 +311,28 @@ final class SimulatedCluster implements World {
   }
 
   @Override
-  public RequestId nextServerRequest() {
-    return new RequestId(SERVERS, ++serverRequests);
+  public long nextSession() {
+    return nextSession++;
+  }
+
+  @Override
+  public boolean isStoreUsed() {
+    return isStoreUsed;
+  }
+
+  @Override
+  public void useStore() {
+    isStoreUsed = true;
+  }
+
+  @Override
+  public void carry(NodeId from, NodeId to, Runnable arrival, Runnable loss) {
+    network.carry(from, to, arrival, loss);
+  }
+
+  @Override
+  public boolean areLinked(NodeId one, NodeId other) {
+    return !network.isCut(one, other) && !network.isCut(other, one);
   }
 
   @Override

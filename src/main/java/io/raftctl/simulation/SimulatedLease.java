@@ -1,17 +1,17 @@
 package io.raftctl.simulation;
 
+import io.raftctl.service.store.LeaseService;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Lease;
 import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.RequestFormat;
+import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// A client that holds a lease. It renews the lease up to five times, and then revokes it or lets
-/// it expire.
+/// A client of etcd that holds a lease. It renews the lease up to five times at any node, and then
+/// revokes it or lets it expire.
 ///
 /// For the client, the time of the lease starts when the client sends a renewal that succeeds. The
 /// lease must not end before this time is over.
@@ -28,6 +28,7 @@ final class SimulatedLease {
 
   private final StoreClients clients;
   private final World world;
+  private final ClientProcess process;
   private final RandomGenerator random;
   private final Bytes key;
   private final long id;
@@ -36,37 +37,31 @@ final class SimulatedLease {
   private boolean revoked;
 
   /// @param name identifies the lease
-  SimulatedLease(StoreClients clients, String name, RandomGenerator random) {
+  SimulatedLease(StoreClients clients, ClientProcess process, String name) {
     this.clients = clients;
     this.world = clients.world();
-    this.random = random;
+    this.process = process;
+    this.random = process.random;
     this.key = Bytes.of("lease " + name);
     this.id = 1 + random.nextLong(Long.MAX_VALUE);
-    this.ttlMicros = 1_000_000L * random.nextLong(Lease.TTL_SECONDS_MIN, TTL_SECONDS_MAX + 1);
+    this.ttlMicros = 1_000 * ttl(random).toMillis();
     this.renewals = random.nextInt(6);
   }
 
+  /// Draws the time to live of a lease.
+  static Duration ttl(RandomGenerator random) {
+    return Duration.ofSeconds(random.nextLong(Lease.TTL_SECONDS_MIN, TTL_SECONDS_MAX + 1));
+  }
+
   /// Creates the lease, and a key that is attached to it.
-  void begin(SimulatedStore store) {
+  void begin() {
     long sent = world.nowMicros();
-    submit(store, new Request.LeaseGrant(id, ttlMicros / 1_000_000), () -> granted(store, sent));
+    clients.write(process, new Request.LeaseGrant(id, ttlMicros / 1_000_000), _ -> granted(sent));
   }
 
-  private void submit(SimulatedStore store, Request request, Runnable done) {
-    store.submit(
-        RequestFormat.encode(request),
-        StoreClients.TIMEOUT,
-        reply -> {
-          if (reply.ok()) {
-            world.after(1, done);
-          }
-        },
-        _ -> {});
-  }
-
-  private void granted(SimulatedStore store, long sent) {
+  private void granted(long sent) {
     holdsSince(sent);
-    submit(store, new Request.Put(key, Bytes.EMPTY, id, false, false, false), () -> {});
+    clients.write(process, clients.leased(key, id), _ -> {});
     renewLater();
   }
 
@@ -95,29 +90,27 @@ final class SimulatedLease {
   }
 
   private void renew() {
-    SimulatedStore store = clients.store(random);
-    if (clients.stopped() || store == null) {
+    if (clients.stopped()) {
       return;
     }
     if (renewals-- == 0) {
       if (random.nextBoolean()) {
         revoked = true;
-        submit(store, new Request.LeaseRevoke(id), () -> {});
+        clients.write(process, new Request.LeaseRevoke(id), _ -> {});
       }
       return;
     }
     long sent = world.nowMicros();
-    store
-        .renewal()
-        .renew(
-            id,
-            StoreClients.TIMEOUT,
-            keys -> world.after(1, () -> renewed(keys, sent)),
+    StoreClients.renewal(process, id)
+        .to(
+            process.anyNode(),
+            process.timeout,
+            state -> renewed(state, sent),
             _ -> world.after(ttlMicros / 10, this::renew));
   }
 
-  private void renewed(KeySpace keys, long sent) {
-    if (keys.leases().containsKey(id)) {
+  private void renewed(LeaseService.State state, long sent) {
+    if (state.ttlSeconds() > 0) {
       world.coverage().reach(Mark.LEASE_RENEWED);
       holdsSince(sent);
       renewLater();

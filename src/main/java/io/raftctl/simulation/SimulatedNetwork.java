@@ -99,6 +99,10 @@ public final class SimulatedNetwork {
     link(from, to).cut = true;
   }
 
+  boolean isCut(NodeId from, NodeId to) {
+    return link(from, to).cut;
+  }
+
   /// The single directions that are cut, each as `FROM>TO`.
   public SortedSet<String> cutLinks() {
     TreeSet<String> cut = new TreeSet<>();
@@ -174,10 +178,15 @@ public final class SimulatedNetwork {
     return message.isBulk() && bulkLostTo.contains(message.to());
   }
 
-  /// Sends the address of a node to another one. It can be lost like a message, but is not counted.
-  public void introduce(NodeId from, NodeId to, Runnable arrival) {
+  /// Sends something other than a message of Raft, such as an address or a client's request. It can
+  /// be lost like a message, but is not counted.
+  ///
+  /// @param loss called if it is lost by chance, and not if the link is cut
+  public void carry(NodeId from, NodeId to, Runnable arrival, Runnable loss) {
     LinkState link = link(from, to);
-    if (link.random.nextDouble() >= config.lossRate()) {
+    if (link.random.nextDouble() < config.lossRate()) {
+      loss.run();
+    } else {
       schedule.after(
           delay(link),
           () -> {

@@ -1,11 +1,12 @@
 package io.raftctl.simulation;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeReport;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.HardState;
-import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
@@ -13,6 +14,9 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.RequestException;
 import io.raftctl.simulation.SimulatedNetwork.Packet;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.NodeConfig;
@@ -21,16 +25,19 @@ import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.simulation.invariants.RecoveredCluster;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
+import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// crashes.
 final class SimulatedNode {
   private static final String CLUSTER = "simulated";
-  private static final long CLIENT_TICKS = 150;
+  private static final Caller CLIENT =
+      SimulatedServices.caller(Entrance.RAFTCTL, Duration.ofMillis(1500));
 
   private final NodeId id;
   private final World world;
@@ -163,6 +171,7 @@ final class SimulatedNode {
 
   /// The node has installed a leader's snapshot.
   void installed() {
+    Objects.requireNonNull(run).disturbances++;
     world.coverage().reach(Mark.SNAPSHOT_INSTALLED);
     if (wasDiskFull) {
       world.coverage().reach(Mark.SNAPSHOT_INSTALLED_ON_FULL_DISK);
@@ -188,6 +197,26 @@ final class SimulatedNode {
                 raft.members(),
                 raft.damage().any() ? ", " + raft.damage().text() : "",
                 raft.awaitedTerms() == null ? "" : ", awaits the terms of " + raft.awaitedTerms());
+  }
+
+  /// The status with which the node answers now; null if it is down or paused.
+  @Nullable NodeReport report(SortedSet<String> cutLinks) {
+    Raft raft = raft();
+    if (raft == null || pausedUntilMicros() > world.nowMicros()) {
+      return null;
+    }
+    NodeId leader = raft.leader();
+    return new NodeReport(
+        id.value(),
+        Role.of(raft.role()),
+        raft.term(),
+        leader == null ? null : leader.value(),
+        raft.commitIndex(),
+        appliedIndex(),
+        raft.last().index(),
+        raft.last().term(),
+        false,
+        cutLinks);
   }
 
   NodeId id() {
@@ -472,36 +501,50 @@ final class SimulatedNode {
     }
   }
 
-  void submit(SessionCommand command, Consumer<Answer> done) {
+  void submit(SessionCommand.Once once, Consumer<Answer> done) {
+    submit(once.header(), once.command(), done);
+  }
+
+  /// @param header null for a command that is not repeated
+  void submit(@Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
+    take(done, alive -> alive.services.commands().submit(CLIENT, header, command, done));
+  }
+
+  /// Asks for the outcome of a request. The answer is [Answer.Known] unless the question fails.
+  ///
+  /// @param cancels whether a request that has not run is cancelled
+  void outcome(RequestId request, long since, boolean cancels, Consumer<Answer> done) {
     take(
         done,
-        (alive, watched) -> {
-          long commitIndex = alive.loop.raft().commitIndex();
-          SessionCommand proposed = world.injectedBug().proposed(command, commitIndex);
-          return alive.pending.propose(proposed, CLIENT_TICKS, watched);
+        alive -> {
+          var _ =
+              alive
+                  .services
+                  .commands()
+                  .outcome(CLIENT, request, since, cancels)
+                  .<Answer>handle((known, no) -> no == null ? known : new Answer.Indeterminate(""))
+                  .thenAccept(done);
         });
   }
 
-  void ask(RequestId request, long since, Consumer<Answer> done) {
-    take(done, (alive, watched) -> alive.pending.ask(request, since, CLIENT_TICKS, watched));
-  }
-
   void read(byte[] query, Consistency wanted, Consumer<Answer> done) {
-    Consistency consistency = world.injectedBug().consistency(wanted);
-    take(done, (alive, watched) -> alive.pending.read(query, consistency, CLIENT_TICKS, watched));
+    take(done, alive -> alive.services.commands().read(CLIENT, query, wanted, () -> {}, done));
   }
 
   /// Requests a change of members.
   void change(Configuration members, MembershipChange change, Consumer<Answer> done) {
-    take(done, (alive, watched) -> alive.pending.change(members, change, CLIENT_TICKS, watched));
+    take(done, alive -> alive.served.change(members, change, CLIENT.timeout(), done));
   }
 
-  private void take(
-      Consumer<Answer> done, BiFunction<NodeRun, Consumer<Answer>, ? extends Input> request) {
+  private void take(Consumer<Answer> done, Consumer<NodeRun> request) {
     if (run == null) {
       done.accept(new Answer.Unavailable("connection refused"));
-    } else {
-      run.arrive(request.apply(run, run.watched(done)));
+      return;
+    }
+    try {
+      request.accept(run);
+    } catch (RequestException refusal) {
+      done.accept(new Answer.Denied(refusal.message(), refusal.hint()));
     }
   }
 
@@ -510,7 +553,7 @@ final class SimulatedNode {
     if (run != null) {
       world.note(id, id + " is asked to hand over to " + (target == null ? "any node" : target));
       trouble.transferRequested();
-      run.arrive(run.pending.transfer(target, CLIENT_TICKS, run.watched(_ -> {})));
+      run.served.transfer(target, CLIENT.timeout(), _ -> {});
     }
   }
 }

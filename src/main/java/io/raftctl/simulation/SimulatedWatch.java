@@ -1,102 +1,81 @@
 package io.raftctl.simulation;
 
-import io.raftctl.service.store.KeyWatch;
-import io.raftctl.service.store.WatchOptions;
-import io.raftctl.simulation.coverage.Mark;
-import io.raftctl.simulation.invariants.StoreHistory;
+import io.raftctl.simulation.invariants.WatchCheck;
 import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.StoreException;
 import java.time.Duration;
-import java.util.List;
-import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
-/// A client that watches keys. When its node crashes, and sometimes without a reason, it goes on at
-/// another node with the revision after the last one that it knows.
+/// A client that watches keys until the end of the run. If its watch ends, it starts another one:
+/// at the next revision, or with the next change if that revision was compacted.
 final class SimulatedWatch {
-  /// The longest delay with which a client reads reported changes.
-  private static final int READ_MILLIS_MAX = 30;
+  /// After this many connections, the client pauses until the faults have ended. A long run would
+  /// otherwise spend most of its steps on quiet watches.
+  private static final int CONNECTIONS_MAX = 12;
+
+  private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final StoreClients clients;
-  private final World world;
+  private final ClientProcess process;
   private final KeyRange keys;
-  private final RandomGenerator random;
 
-  /// The client has all events before this revision.
-  private long next;
+  private SimulatedFeed feed;
 
-  private @Nullable SimulatedStore store;
-  private @Nullable KeyWatch watch;
+  /// The connections that are left, before those of `feed`.
+  private int connectionsLeft = CONNECTIONS_MAX;
 
-  SimulatedWatch(StoreClients clients, KeyRange keys, long next, RandomGenerator random) {
+  private boolean isPaused;
+  private boolean closed;
+
+  /// @param from the first revision; 0 to begin with the next change
+  SimulatedWatch(StoreClients clients, ClientProcess process, KeyRange keys, long from) {
     this.clients = clients;
-    this.world = clients.world();
+    this.process = process;
     this.keys = keys;
-    this.next = next;
-    this.random = random;
+    this.feed = feed(from);
   }
 
-  /// Connects to one node after another until the clients stop.
-  void begin() {
-    if (clients.stopped()) {
-      return;
-    }
-    if (store == null || !store.isOpen() || random.nextInt(8) == 0) {
-      SimulatedStore found = clients.store(random);
-      if (found != null) {
-        connect(found);
-      }
-    }
-    world.after(1 + random.nextLong(2 * world.config().core().electionMicros()), this::begin);
+  private SimulatedFeed feed(long from) {
+    return new SimulatedFeed(
+        clients, process, keys, from, _ -> pauseIfDue(), () -> process.after(PAUSE, this::restart));
   }
 
-  /// Continues at a node.
-  void connect(SimulatedStore to) {
-    if (watch != null && store != null) {
-      store.notifier().remove(keys, watch);
-      world.coverage().reach(Mark.WATCH_MOVED, store == to ? 0 : 1);
-    }
-    KeyWatch begun =
-        new KeyWatch(
-            0,
-            keys,
-            WatchOptions.EVENTS,
-            next,
-            to.keysOrNone().revision(),
-            due -> to.after(Duration.ofMillis(random.nextInt(READ_MILLIS_MAX)), () -> read(due)));
-    store = to;
-    watch = begun;
-    to.notifier().add(keys, begun);
-    begun.changed(next);
+  WatchCheck.Start begin(SimulatedNode node) {
+    return feed.connect(node);
   }
 
-  // A watch of an earlier connection may be equal.
-  @SuppressWarnings("ReferenceEquality")
-  private void read(KeyWatch due) {
-    if (due != watch || store == null) {
-      return;
-    }
-    KeySpace now = store.keysOrNone();
-    StoreHistory history = clients.history();
-    try {
-      KeyWatch.Batch batch = due.read(store.notifier()::keysFor, KeyWatch.REPLY_BYTES_MIN);
-      if (batch.events().isEmpty()) {
-        history.checkEvents(next, now.revision(), keys, List.of());
-      } else {
-        history.checkEvents(next, batch.revision(), keys, batch.events());
-        next = batch.revision() + 1;
-      }
-    } catch (StoreException compacted) {
-      history.checkCompacted(next);
-      world.coverage().reach(Mark.WATCH_COMPACTED);
-      next = now.watchableRevision();
-      connect(store);
+  private void pauseIfDue() {
+    if (feed.connections() >= connectionsLeft && !clients.stopped()) {
+      feed.close();
+      isPaused = true;
     }
   }
 
-  /// Checks that no event up to this revision is missing.
-  void checkComplete(long revision) {
-    clients.history().checkEvents(next, revision, keys, List.of());
+  private void restart() {
+    connectionsLeft -= Math.max(1, feed.connections());
+    isPaused = connectionsLeft <= 0 && !clients.stopped();
+    if (!isPaused && !closed) {
+      feed = feed(clients.history().mayBeCompacted(feed.next()) ? 0 : feed.next());
+      feed.connect();
+    }
+  }
+
+  /// Ends the pause, once the clients have stopped.
+  void resume() {
+    if (isPaused) {
+      restart();
+    }
+  }
+
+  /// Ends the watch if the client has all events up to this revision, and returns whether it has.
+  boolean closeIfComplete(long revision) {
+    closed = feed.next() > 0 && !clients.history().hasEvents(feed.next(), revision, keys);
+    if (closed) {
+      feed.close();
+    }
+    return closed;
+  }
+
+  @Override
+  public String toString() {
+    return "the watch of " + keys + " at revision " + feed.next();
   }
 }

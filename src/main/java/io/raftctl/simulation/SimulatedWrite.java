@@ -49,7 +49,7 @@ public final class SimulatedWrite {
   }
 
   /// A command of a script, whose reply may be any text.
-  public static SessionCommand once(SimulatedSession session, String command) {
+  public static SessionCommand.Once once(SimulatedSession session, String command) {
     return new SessionCommand.Once(
         session.header(session.next()), command.getBytes(StandardCharsets.UTF_8));
   }
@@ -59,7 +59,7 @@ public final class SimulatedWrite {
     return command.startsWith("incr");
   }
 
-  public SessionCommand submission() {
+  public SessionCommand.Once submission() {
     return new SessionCommand.Once(session.header(id), command.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -1,7 +1,6 @@
 package io.raftctl.simulation;
 
 import io.raftctl.api.Address;
-import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
@@ -61,6 +60,12 @@ interface World {
   /// Sends a message over the network.
   void send(Packet packet);
 
+  /// Sends something other than a message of Raft; see [SimulatedNetwork#carry].
+  void carry(NodeId from, NodeId to, Runnable arrival, Runnable loss);
+
+  /// Whether the links between two nodes are uncut in both directions.
+  boolean areLinked(NodeId one, NodeId other);
+
   /// Sends the address of `from` to the node `to`, if that node has the address `there`.
   void introduce(SimulatedNode from, NodeId to, Address there);
 
@@ -84,8 +89,13 @@ interface World {
   /// that have room and do not hang.
   boolean othersTakeEntries(Raft leader);
 
-  /// The id of a request that a node itself proposes.
-  RequestId nextServerRequest();
+  /// A number for a session or a lease, which differs from all others.
+  long nextSession();
+
+  /// Whether a client has begun to use the store with revisions.
+  boolean isStoreUsed();
+
+  void useStore();
 
   /// The longest duration of a sync at the moment.
   long syncMicrosMax();

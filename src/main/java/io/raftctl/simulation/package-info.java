@@ -4,7 +4,9 @@
 /// ```
 ///   FaultSchedule or script --> FaultInjector --> SimulatedNetwork, SimulatedNode
 ///                                                        |
-///   RequestSchedule --> SimulatedClients -- requests --> NodeRun: NodeLoop, SegmentedLog
+///   RequestSchedule --> SimulatedClients -- requests --> SimulatedServices: the service layer
+///                                                        |
+///                                                        NodeRun: NodeLoop, SegmentedLog
 ///                                                        |              |
 ///                    invariants.Safety checks every step +              disk.SimulatedDisk
 /// ```
@@ -16,20 +18,23 @@
 /// 3. `SimulatedNode`: a machine with a disk. `NodeRun`: the node on it, from a start to a crash.
 /// 4. `SimulatedNetwork`, `SimulatedClients`, `DiskTrouble` and `DiskRot`: the surroundings of a
 ///    node.
-/// 5. The package `invariants`: the rules that must hold in every world. `FinalAgreement`: the
+/// 5. `StoreClients`: the clients of the store. Each is a `ClientProcess`, and reaches the
+///    `SimulatedServices` of a node.
+/// 6. The package `invariants`: the rules that must hold in every world. `FinalAgreement`: the
 ///    state that a cluster must reach after the last fault.
-/// 6. The package `coverage`: how much the seeds have tested.
+/// 7. The package `coverage`: how much the seeds have tested.
 ///
 /// The packages `config` and `fault` describe a world and its faults. `time` has the event queue
 /// and the trace, and `observers` records a run for reports and pages.
 ///
-/// The loop, the core, the storage format, recovery, pending requests, the state machine and the
-/// choice of peers' addresses are production code. Threads, gRPC with its wire format, and the real
-/// file system are not simulated; the end-to-end tests cover them. `MembershipRequests` sends the
-/// same requests as a server whose node joins or has moved.
+/// The loop, the core, the storage format, recovery, pending requests, the state machine, the
+/// choice of peers' addresses, the service layer and the decisions of the store's clients are
+/// production code. Threads, the entrances with their wire formats, and the real file system are
+/// not simulated; the end-to-end tests cover them. `MembershipRequests` sends the same requests as
+/// a server whose node joins or has moved.
 ///
-/// The package imports `node` and everything below it, `events`, `observation` and
-/// `linearizability`. It never reads a clock, starts a thread, or iterates in hash order, so the
+/// The package imports `service` and everything below it, `events`, `linearizability`, and the
+/// logic of `client`. It never reads a clock, starts a thread, or iterates in hash order, so the
 /// same seed gives the same trace.
 @NullMarked
 package io.raftctl.simulation;

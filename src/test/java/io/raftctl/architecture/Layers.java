@@ -36,7 +36,7 @@ final class Layers {
     DIRECT.put("events", List.of("node"));
     DIRECT.put("linearizability", List.of());
     DIRECT.put("page", List.of("events", "linearizability"));
-    DIRECT.put("simulation", List.of("events", "linearizability"));
+    DIRECT.put("simulation", List.of("events", "linearizability", "service", "client.store"));
     DIRECT.put("proto", List.of());
     DIRECT.put("client", List.of("proto", "api"));
     DIRECT.put("client.store", List.of("client", "store"));

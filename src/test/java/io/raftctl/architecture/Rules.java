@@ -188,10 +188,22 @@ final class Rules {
                 root + ".statemachine..",
                 root + ".store..",
                 root + ".events..",
+                root + ".service",
+                root + ".service.store",
+                root + ".service.budget",
+                root + ".client.logic",
+                root + ".client.store.logic",
                 root + ".simulation.."))
         .and(not(resideInAPackage(root + ".statemachine.exec..")))
+        .and(not(DescribedPredicate.describe("wait for threads", this::isNotSimulated)))
         .should(useSomethingUnrepeatable())
         .because("a seed must replay the same run: time and chance are parameters, order is fixed");
+  }
+
+  private boolean isNotSimulated(JavaClass type) {
+    return isOf(outermost(type), ".service", "Blocking")
+        || isOf(outermost(type), ".service", "MembersWatch")
+        || isOf(outermost(type), ".service.store", "KeyEventReader");
   }
 
   private static ArchCondition<JavaClass> useSomethingUnrepeatable() {

@@ -7,8 +7,8 @@ import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /// The times at which leases end, as the leader counts them.
@@ -51,7 +51,7 @@ public final class LeaseTimes {
   /// The leases that were seen in a term that this node leads, by id.
   private record Term(long number, ConcurrentMap<Long, Timer> timers) {}
 
-  private volatile Term current = new Term(0, new ConcurrentHashMap<>());
+  private volatile Term current = new Term(0, new ConcurrentSkipListMap<>());
 
   private final RecordedTimes recorded = new RecordedTimes();
 
@@ -91,7 +91,7 @@ public final class LeaseTimes {
       return null;
     }
     if (status.term() != current.number) {
-      current = new Term(status.term(), new ConcurrentHashMap<>());
+      current = new Term(status.term(), new ConcurrentSkipListMap<>());
     }
     return current.timers;
   }

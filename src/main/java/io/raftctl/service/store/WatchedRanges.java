@@ -3,7 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// depend on the number of watches. Other ranges are compared one by one. Not safe for use by
 /// several threads.
 final class WatchedRanges<W> {
-  private final Map<KeyRange, Set<W>> all = new HashMap<>();
+  private final Map<KeyRange, Set<W>> all = new LinkedHashMap<>();
 
   /// The number of watched prefixes by their length in bytes.
   private final TreeMap<Integer, Integer> prefixLengths = new TreeMap<>();

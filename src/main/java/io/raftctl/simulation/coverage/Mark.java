@@ -88,6 +88,13 @@ public enum Mark {
   LEASE_RENEWED,
   /// A lease ends before its client renews it.
   LEASE_ENDED,
+  LOCK_WON,
+  /// The key of a lock is gone, and its holder has not noticed that yet.
+  LOCK_TAKEN_AWAY,
+  /// A node passes a request on to the leader.
+  REQUEST_PASSED_ON,
+  /// A request waits for the budget of a node, or a stream is refused.
+  BUDGET_USED_UP,
   /// A client never learns whether its write was applied.
   OUTCOME_UNKNOWN,
   /// A write is acknowledged although an earlier attempt had an unknown outcome.

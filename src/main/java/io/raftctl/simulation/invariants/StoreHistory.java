@@ -11,14 +11,19 @@ import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Repeats the committed log on a simple model of the store, and compares the model with everything
 /// that clients receive: the reply to each request, reads at any revision, and the events of
@@ -31,6 +36,13 @@ public final class StoreHistory {
 
   private final Safety safety;
   private final StoreModel model = new StoreModel();
+
+  /// The reply to each put and transaction that has run, by its command. Each of them has a value
+  /// that no other request writes.
+  private final SortedMap<Bytes, Reply> replies = new TreeMap<>();
+
+  /// The commands of those that must never run.
+  private final SortedSet<Bytes> refused = new TreeSet<>();
 
   /// All entries up to this index are repeated.
   private long repeated;
@@ -76,7 +88,16 @@ public final class StoreHistory {
         };
     Reply reply = safety.reply(repeated);
     if (RequestFormat.isRequest(bytes)) {
-      Reply expected = expected(bytes);
+      Request request = decode(bytes);
+      Reply expected = expected(request);
+      if (isUnique(request)) {
+        Violation.unless(
+            replies.put(Bytes.wrap(bytes), reply) == null,
+            "once: %s ran again at %d",
+            request,
+            repeated);
+        checkNotBoth(request);
+      }
       boolean mayBeCompacted =
           model.mayDropRevisions() && (reply.equals(COMPACTED) || expected.equals(COMPACTED));
       if (!reply.equals(expected) && !mayBeCompacted) {
@@ -99,14 +120,53 @@ public final class StoreHistory {
     }
   }
 
-  private Reply expected(byte[] command) {
+  private static Request decode(byte[] command) {
     try {
-      return model.run(RequestFormat.decode(command)).reply();
-    } catch (StoreException refusal) {
-      return refusal.reply();
+      return RequestFormat.decode(command);
     } catch (IOException e) {
       throw new AssertionError("clients send requests in this format", e);
     }
+  }
+
+  private Reply expected(Request request) {
+    try {
+      return model.run(request).reply();
+    } catch (StoreException refusal) {
+      return refusal.reply();
+    }
+  }
+
+  private static boolean isUnique(Request request) {
+    return request instanceof Request.Put || request instanceof Request.Txn;
+  }
+
+  private static Bytes command(Request request) {
+    return Bytes.wrap(RequestFormat.encode(request));
+  }
+
+  /// A client was told that its write was not applied, and never will be.
+  public void refused(Request request) {
+    refused.add(command(request));
+    checkNotBoth(request);
+  }
+
+  private void checkNotBoth(Request request) {
+    Bytes command = command(request);
+    Violation.unless(
+        !refused.contains(command) || !replies.containsKey(command),
+        "refused and applied: %s",
+        request);
+  }
+
+  /// Checks that the result of a write has reached its client unchanged.
+  public void checkResult(Request request, Result result) {
+    Reply reply = replies.get(command(request));
+    Violation.unless(
+        !isUnique(request) || result.reply().equals(reply),
+        "store: %s was answered %s, but its reply in the log is %s",
+        request,
+        result,
+        reply == null ? "missing" : text(reply));
   }
 
   private static String text(Reply reply) {
@@ -119,33 +179,29 @@ public final class StoreHistory {
     }
   }
 
-  /// Checks a read of a node.
-  ///
-  /// @param keys the node's keys; call [#advance] for all their writes first
-  public void checkRead(KeySpace keys, Request.Range range) {
-    Object actual;
-    try {
-      actual = keys.range(range).pairs();
-    } catch (StoreException refusal) {
-      actual = refusal.code();
-    }
-    long at = range.revision() <= 0 ? keys.revision() : range.revision();
-    boolean mayBeCompacted = at < model.compacted() || model.mayDropRevisions();
-    Object expected =
-        at > keys.revision() ? StoreException.Code.FUTURE_REVISION : model.at(at, range.keys());
+  /// Checks the result of a read. Call [#advance] first.
+  public void checkRead(Request.Range range, Result.Range result) {
+    long at = range.revision() <= 0 ? result.revision() : range.revision();
+    List<KeyValue> expected = model.at(at, range.keys());
     Violation.unless(
-        actual.equals(expected) || (mayBeCompacted && actual == StoreException.Code.COMPACTED),
+        at <= result.revision() && result.pairs().equals(expected),
         "store: a read at revision %d (newest: %d) returned %s instead of %s",
         at,
-        keys.revision(),
-        actual,
+        result.revision(),
+        result.pairs(),
         expected);
   }
 
   /// Checks the events that a watch has reported: all of these keys between two revisions, both
   /// included, once and in order.
   public void checkEvents(long from, long to, KeyRange keys, List<KeyChange> reported) {
-    List<KeyChange> expected = model.events(from, to, keys);
+    List<KeyChange> expected = new ArrayList<>(model.events(from, to, keys));
+    for (int i = 0; i < Math.min(expected.size(), reported.size()); i++) {
+      KeyChange event = expected.get(i);
+      if (reported.get(i).previous() == null && mayBeCompacted(event.revision() - 1)) {
+        expected.set(i, new KeyChange(event.pair(), null)); // So is the previous value.
+      }
+    }
     Violation.unless(
         reported.equals(expected),
         "watch: from revision %d to %d it reported %s instead of %s",
@@ -155,13 +211,36 @@ public final class StoreHistory {
         expected);
   }
 
-  /// Checks that this revision was compacted, because a watch from it was refused.
-  public void checkCompacted(long from) {
+  /// Whether these keys have changed between two revisions, both included.
+  public boolean hasEvents(long from, long to, KeyRange keys) {
+    return !model.events(from, to, keys).isEmpty();
+  }
+
+  /// Checks that a revision was compacted, because a node has refused it.
+  ///
+  /// @param invariant the name of the invariant
+  public void checkCompacted(String invariant, long revision) {
     Violation.unless(
-        from < model.compacted() || model.mayDropRevisions(),
-        "watch: revision %d was refused, but only those before %d are compacted",
-        from,
+        mayBeCompacted(revision),
+        "%s: revision %d was refused, but only those before %d are compacted",
+        invariant,
+        revision,
         model.compacted());
+  }
+
+  public boolean mayBeCompacted(long revision) {
+    return revision < model.compacted() || model.mayDropRevisions();
+  }
+
+  /// The revision of the last compaction; -1 if there was none.
+  public long compacted() {
+    return model.compacted();
+  }
+
+  /// The lease of a key; 0 if the key has none or does not exist.
+  public long leaseOf(Bytes key) {
+    KeyValue pair = model.get(key);
+    return pair == null ? 0 : pair.lease();
   }
 
   public boolean hasLease(long id) {

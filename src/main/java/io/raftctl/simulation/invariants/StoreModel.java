@@ -216,7 +216,7 @@ final class StoreModel {
     all.put(revision + 1, pair);
   }
 
-  private @Nullable KeyValue get(Bytes key) {
+  @Nullable KeyValue get(Bytes key) {
     return existing(versions.getOrDefault(key, new TreeMap<>()), revision + 1);
   }
 

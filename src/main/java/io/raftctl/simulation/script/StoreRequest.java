@@ -11,12 +11,15 @@ public enum StoreRequest {
   /// Runs a transaction with comparisons.
   TXN,
   COMPACT,
-  /// Reads keys, also at earlier revisions.
+  /// Reads keys, also at earlier revisions and from each node's own state.
   READ,
   /// Watches keys until the end of the run, at one node after another.
   WATCH,
   /// Creates a lease with a key, renews it for a while, and then revokes it or lets it end.
-  LEASE;
+  LEASE,
+  /// Lets three clients ask for a lock. Another client may delete their keys or revoke their
+  /// leases.
+  LOCK;
 
   /// The word for it in a script.
   String word() {

@@ -1,0 +1,160 @@
+package io.raftctl.simulation;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
+import io.raftctl.node.Node;
+import io.raftctl.raft.NodeId;
+import io.raftctl.security.Permissions;
+import io.raftctl.service.Admission;
+import io.raftctl.service.Background;
+import io.raftctl.service.Caller;
+import io.raftctl.service.CommandService;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.Retention;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.simulation.config.NodeConfig;
+import io.raftctl.simulation.coverage.Mark;
+import io.raftctl.simulation.invariants.BudgetUse;
+import io.raftctl.simulation.invariants.Violation;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.RequestRules;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The production service layer of a node, from a start to the next crash, with a simulated clock
+/// and simulated threads. Requests draw on the node's budget, as they do at its port.
+final class SimulatedServices implements Background {
+  /// The time until a task on another thread begins.
+  private static final long THREAD_MICROS = 50;
+
+  /// The memory is small, so that requests wait for it and streams are refused.
+  private static final long MEMORY_BYTES = 4 << 20;
+
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
+
+  private final SimulatedNode node;
+  private final NodeRun run;
+  private final Budget budget = new Budget(MEMORY_BYTES);
+  private final CommandService commands;
+
+  /// Null if the state machine is an external program.
+  private final @Nullable StoreService store;
+
+  final BudgetUse budgetUse;
+
+  /// @param keys null if the state machine is an external program
+  SimulatedServices(SimulatedNode node, NodeRun run, @Nullable KeyValueStore keys) {
+    this.node = node;
+    this.run = run;
+    Node served = run.served;
+    Map<NodeId, Address> members = run.memberAddresses();
+    Admission admission =
+        new Admission(served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.BYTES_MAX);
+    LeaderForwarder leader = new LeaderForwarder(served, members, admission, this);
+    LeaderLink link = new SimulatedLeaderLink(node, run);
+    budgetUse = new BudgetUse(node.id(), budget);
+    commands = new CommandService(served, members, admission, null, node.world()::nextSession);
+    store =
+        keys == null
+            ? null
+            : new StoreService(served, keys, admission, commands, leader, link, this);
+  }
+
+  /// Starts the node's own work, such as ending expired leases.
+  void begin() {
+    if (store != null) {
+      store.start(new Retention.Unlimited(), PROGRESS_INTERVAL);
+    }
+  }
+
+  /// A client with all permissions.
+  static Caller caller(Entrance entrance, Duration timeout) {
+    return new Caller(entrance, Permissions.ALL, () -> {}, null, timeout);
+  }
+
+  CommandService commands() {
+    return commands;
+  }
+
+  StoreService store() {
+    return Objects.requireNonNull(store, "an external program has no store");
+  }
+
+  /// Takes the memory of a stream; null if there is none.
+  Budget.@Nullable Hold tryOpenStream(long bytes) {
+    Budget.Hold hold = budget.newAccount().tryTake(Share.STREAMS, bytes);
+    node.world().coverage().reach(Mark.BUDGET_USED_UP, hold == null ? 1 : 0);
+    return hold;
+  }
+
+  /// Runs a request as soon as the budget has its bytes. Neither callback is called after a crash.
+  <A> void answer(
+      long bytes,
+      Function<SimulatedServices, CompletableFuture<A>> request,
+      Consumer<A> done,
+      Consumer<RequestException> failed) {
+    Consumer<Budget.Hold> start =
+        hold -> {
+          budgetUse.taken(Share.REQUESTS, bytes);
+          CompletableFuture<A> answer = start(request);
+          Runnable end =
+              () -> {
+                budgetUse.returned(Share.REQUESTS, bytes);
+                hold.close();
+                if (answer.isCompletedExceptionally()) {
+                  failed.accept(problem(answer.exceptionNow()));
+                } else {
+                  done.accept(answer.resultNow());
+                }
+              };
+          // A future would swallow a violation, so the callbacks run in an event of their own.
+          var _ = answer.whenComplete((_, _) -> run.plan(0, end));
+        };
+    Budget.Hold hold =
+        budget.newAccount().take(Share.REQUESTS, bytes, it -> run.plan(0, () -> start.accept(it)));
+    if (hold.isGranted()) {
+      start.accept(hold);
+    } else {
+      node.world().coverage().reach(Mark.BUDGET_USED_UP);
+    }
+  }
+
+  private <A> CompletableFuture<A> start(
+      Function<SimulatedServices, CompletableFuture<A>> request) {
+    try {
+      return request.apply(this);
+    } catch (RequestException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+  }
+
+  /// The answer in a failure. Any other exception ends the simulation.
+  static RequestException problem(Throwable failure) {
+    return switch (RequestException.unwrap(failure)) {
+      case RequestException problem -> problem;
+      case Throwable fault -> throw new Violation("service: " + Violation.text(fault), fault);
+    };
+  }
+
+  /// The clock of the machine, with the drift that the node's ticks have too.
+  @Override
+  public long nanos() {
+    return node.clock().nanos() / node.tickMicros() * NodeConfig.TICK_MICROS;
+  }
+
+  @Override
+  public void after(Duration delay, Runnable action) {
+    long micros = delay.toNanos() / 1_000 * node.tickMicros() / NodeConfig.TICK_MICROS;
+    run.plan(THREAD_MICROS + micros, action);
+  }
+}
