@@ -2,6 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.security.Permissions;
+import io.raftctl.service.budget.RequestMemory;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +12,32 @@ import org.jspecify.annotations.Nullable;
 /// @param check throws a [RequestException] if the client has lost them since
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
+/// @param memory the part of the node's budget that the request may use
 public record Caller(
     Entrance entrance,
     Permissions permissions,
     Runnable check,
     @Nullable RequestId writeId,
-    Duration timeout) {
+    Duration timeout,
+    RequestMemory memory) {
   /// The node itself.
   public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.ALL, () -> {});
 
   public Caller(Entrance entrance, Permissions permissions, Runnable check) {
     this(entrance, permissions, check, null, entrance.timeout());
+  }
+
+  public Caller(
+      Entrance entrance,
+      Permissions permissions,
+      Runnable check,
+      @Nullable RequestId writeId,
+      Duration timeout) {
+    this(entrance, permissions, check, writeId, timeout, RequestMemory.UNLIMITED);
+  }
+
+  public Caller withMemory(RequestMemory limited) {
+    return new Caller(entrance, permissions, check, writeId, timeout, limited);
   }
 
   /// Long requests call this while they run, because a token may be revoked meanwhile.
@@ -32,11 +48,11 @@ public record Caller(
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(entrance, permissions, check, id, timeout);
+    return new Caller(entrance, permissions, check, id, timeout, memory);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(entrance, permissions, check, writeId, limit);
+    return new Caller(entrance, permissions, check, writeId, limit, memory);
   }
 
   /// This caller as a node that passes on the request of another client.
@@ -47,6 +63,6 @@ public record Caller(
         permissions.prefix().isEmpty()
             ? new Permissions(permissions.holder(), permissions.roles(), prefix)
             : permissions;
-    return new Caller(Entrance.PASSED_ON, limited, check, writeId, timeout);
+    return new Caller(Entrance.PASSED_ON, limited, check, writeId, timeout, memory);
   }
 }

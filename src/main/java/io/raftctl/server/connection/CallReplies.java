@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +87,10 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     onReady = context.wrap(action);
   }
 
+  RequestMemory memory() {
+    return call.memory;
+  }
+
   private boolean isStream() {
     return !method.getType().serverSendsOneMessage();
   }
@@ -105,11 +110,12 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     add(headers, isStream());
   }
 
-  /// @param message a message of protobuf, or a [LazyMessage] in its place
+  /// @param message a message of protobuf, or a [MessageView] or [LazyMessage] in its place
   @Override
   public void sendMessage(A message) {
-    unsentBytes.addAndGet(MESSAGE_BYTES + length(message));
-    add(message, isStream());
+    Object reply = message instanceof MessageView ? LazyMessage.ofReply(message) : message;
+    unsentBytes.addAndGet(MESSAGE_BYTES + length(reply));
+    add(reply, isStream());
   }
 
   @Override

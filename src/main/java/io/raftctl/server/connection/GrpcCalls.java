@@ -15,9 +15,11 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.budget.Budget.Account;
 import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.transport.grpc.Caller;
 import io.raftctl.transport.grpc.Channels;
@@ -54,6 +56,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
   private static final String PEERS = "/raftctl.v1.Peer/";
   private static final String RELAY = "/raftctl.v1.Relay/";
+  private static final AsciiString PASSED_ON = AsciiString.of("raftctl-passed-on");
   private static final String PROBE = "/grpc.health.v1.Health/Check";
   private static final int PROBE_BYTES_MAX = 1024;
 
@@ -127,7 +130,9 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       throws Http2Exception {
     Http2Stream stream = http2.stream(id);
     String path = String.valueOf(headers.path());
-    if ((path.startsWith(PEERS) || path.startsWith(RELAY)) && isNode()) {
+    boolean isOfMember =
+        path.startsWith(PEERS) || path.startsWith(RELAY) || headers.contains(PASSED_ON);
+    if (isOfMember && isNode()) {
       connection.becomeMember();
     }
     if (path.startsWith(PEERS) && isNode()) {
@@ -243,6 +248,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
   final class Call {
     final ChannelHandlerContext ctx;
     final Account account = connection.account();
+    final RequestMemory memory = new RequestMemory(account);
 
     /// Whether the call may stay open for long.
     final boolean lasts;
@@ -413,6 +419,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
     private void release() {
       isProbing &= !isProbe;
+      memory.close();
       if (hold != null) {
         hold.close();
       }

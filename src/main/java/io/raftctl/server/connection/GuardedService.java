@@ -11,6 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.service.budget.RequestMemory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a service of gRPC to the [GrpcCalls] of its clients, and protects it.
-/// - Its replies go through [CallReplies], so it may send a [LazyMessage] in place of any reply.
+/// - Its replies go through [CallReplies], so it may send a [MessageView] in place of any reply.
 /// - A request that is not a message, or has too many parts ([MessageParts]), gets a clear error.
 ///   gRPC itself would report a failure of the application to the client and log an error here.
 ///
@@ -64,6 +65,11 @@ public final class GuardedService {
     ServerServiceDefinition.Builder guarded = ServerServiceDefinition.builder(described.build());
     methods.forEach(guarded::addMethod);
     return guarded.build();
+  }
+
+  /// The memory of a call that a guarded service has got.
+  public static RequestMemory memoryOf(ServerCall<?, ?> call) {
+    return call instanceof CallReplies<?, ?> replies ? replies.memory() : RequestMemory.UNLIMITED;
   }
 
   /// Takes the place of a message that cannot be read.

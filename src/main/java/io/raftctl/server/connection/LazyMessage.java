@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /// A message of protobuf whose length is known, and whose bytes are produced while they are sent.
@@ -37,6 +38,26 @@ public final class LazyMessage {
     this.length = length;
     this.head = head;
     this.parts = parts;
+  }
+
+  /// @param reply a message or a [MessageView]. For a view, this takes time for each element
+  static LazyMessage ofReply(Object reply) {
+    return reply instanceof MessageView(Message rest, int number, List<?> values)
+        ? of(rest).and(repeated(number, values, LazyMessage::ofReply))
+        : of((Message) reply);
+  }
+
+  /// The content of a field of the type `string`.
+  ///
+  /// @param length the number of bytes of all pieces in UTF-8
+  public static LazyMessage ofText(Iterable<String> pieces, long length) {
+    return new LazyMessage(
+        length,
+        null,
+        () ->
+            StreamSupport.stream(pieces.spliterator(), false)
+                .map(piece -> ofBytes(ByteString.copyFromUtf8(piece)))
+                .iterator());
   }
 
   /// The same bytes as those of this message. Its long values are never copied as a whole.
@@ -101,7 +122,7 @@ public final class LazyMessage {
   ///
   /// @param values must not change
   /// @param element called twice for each value: now for the length, and later for the bytes
-  public static <T> LazyMessage repeated(
+  private static <T> LazyMessage repeated(
       int number, List<T> values, Function<? super T, LazyMessage> element) {
     Function<T, LazyMessage> field = value -> element.apply(value).asField(number);
     long length = values.stream().mapToLong(value -> field.apply(value).length).sum();

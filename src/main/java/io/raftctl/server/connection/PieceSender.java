@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends one long reply at a time, piece by piece. A piece is encoded only when it has its turn and
 /// its memory, and the one before it has left the node.
+@SuppressWarnings("ReferenceEquality") // A task may belong to a reply that has ended since.
 public final class PieceSender {
   /// The largest piece.
   public static final int PIECE_BYTES = 64 << 10;

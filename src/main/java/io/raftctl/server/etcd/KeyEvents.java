@@ -18,6 +18,8 @@ import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
 
@@ -73,7 +75,10 @@ record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteR
         if (batch.revision() > sent || System.nanoTime() - sentNanos >= PAUSE_MAX.toNanos()) {
           sent = events.isEmpty() ? batch.revision() : events.getLast().revision();
           sentNanos = System.nanoTime();
-          target.write((events.isEmpty() ? "id: " + sent + "\n\n" : text(events)).getBytes(UTF_8));
+          Writer text = new OutputStreamWriter(target, UTF_8);
+          text.write(events.isEmpty() ? "id: " + sent + "\n\n" : "");
+          write(events, text);
+          text.flush();
         }
       }
     } catch (StoreException compacted) {
@@ -86,18 +91,16 @@ record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteR
     }
   }
 
-  private static String text(List<KeyChange> events) {
-    StringBuilder text = new StringBuilder();
+  private static void write(List<KeyChange> events, Writer text) throws IOException {
     for (int i = 0; i < events.size(); i++) {
       KeyChange event = events.get(i);
       boolean isLast = i + 1 == events.size() || events.get(i + 1).revision() > event.revision();
       if (isLast) {
-        text.append("id: ").append(event.revision()).append('\n');
+        text.write("id: " + event.revision() + "\n");
       }
-      String json = JsonWriter.string(KeyJson.change(event.pair()));
-      text.append("event: ").append(KeyJson.type(event.pair()));
-      text.append("\ndata: ").append(json).append("\n\n");
+      text.write("event: " + KeyJson.type(event.pair()) + "\ndata: ");
+      KeyLines.write(event.pair(), KeyJson::change, text);
+      text.write("\n\n");
     }
-    return text.toString();
   }
 }

@@ -1,11 +1,10 @@
 package io.raftctl.server.etcd;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.server.http.HttpProblems;
+import io.raftctl.server.http.ResponseBody;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
@@ -19,6 +18,7 @@ import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /// `/kv/KEY` is a key. Its value is the body, and the revision of its last change is the ETag, so a
 /// PUT with `If-Match` is a compare-and-set.
 public record KeyRoutes(StoreService store) {
-  /// A long list is written in pieces of about this size.
-  private static final int PIECE_CHARS = 64 << 10;
-
   public RouteResponse get(RouteRequest request, Caller caller) throws InterruptedException {
     Bytes key = key(request);
     boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
@@ -47,11 +44,7 @@ public record KeyRoutes(StoreService store) {
     Request read = Request.Range.of(key.isEmpty() ? KeyRange.from(key.with(0)) : keys);
     List<KeyValue> found = execute(caller, read, Result.Range.class).pairs();
     if (isPrefix) {
-      return RouteResponse.inPieces(
-          200,
-          "application/x-ndjson",
-          4L * PIECE_CHARS + 8L * found.size(),
-          target -> write(found, target));
+      return RouteResponse.inPieces(200, "application/x-ndjson", 0, target -> write(found, target));
     }
     if (found.isEmpty()) {
       throw absent("PUT creates it");
@@ -98,15 +91,12 @@ public record KeyRoutes(StoreService store) {
 
   /// Writes a JSON object for each key.
   private static void write(List<KeyValue> pairs, OutputStream target) throws IOException {
-    StringBuilder lines = new StringBuilder();
+    Writer lines = ResponseBody.textWriter(target);
     for (KeyValue pair : pairs) {
-      lines.append(JsonWriter.string(KeyJson.of(pair, false))).append('\n');
-      if (lines.length() > PIECE_CHARS) {
-        target.write(lines.toString().getBytes(UTF_8));
-        lines.setLength(0);
-      }
+      KeyLines.write(pair, whole -> KeyJson.of(whole, false), lines);
+      lines.write('\n');
     }
-    target.write(lines.toString().getBytes(UTF_8));
+    lines.flush();
   }
 
   public RouteResponse put(RouteRequest request, Caller caller) throws InterruptedException {

@@ -10,14 +10,11 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.etcd.CompactionRequest;
 import io.raftctl.proto.etcd.CompactionResponse;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
-import io.raftctl.proto.etcd.DeleteRangeResponse;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.RangeRequest;
-import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.TxnRequest;
-import io.raftctl.proto.etcd.TxnResponse;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
@@ -48,15 +45,15 @@ public record KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
   /// A transaction needs the role `WRITE` only if it may write.
   public List<RpcMethod<?, ?>> all() {
     return List.of(
-        RpcMethod.unary(KVGrpc.getRangeMethod(), READ, this::range),
+        RpcMethod.unary(RpcMethod.withViews(KVGrpc.getRangeMethod()), READ, this::range),
         RpcMethod.unary(KVGrpc.getPutMethod(), WRITE, this::put),
-        RpcMethod.unary(KVGrpc.getDeleteRangeMethod(), WRITE, this::delete),
-        RpcMethod.unary(KVGrpc.getTxnMethod(), READ, this::txn),
+        RpcMethod.unary(RpcMethod.withViews(KVGrpc.getDeleteRangeMethod()), WRITE, this::delete),
+        RpcMethod.unary(RpcMethod.withViews(KVGrpc.getTxnMethod()), READ, this::txn),
         RpcMethod.unary(KVGrpc.getCompactMethod(), WRITE, this::compact),
         RpcMethod.unary(RelayGrpc.getPutsMethod(), WRITE, this::puts));
   }
 
-  private CompletableFuture<RangeResponse> range(Caller caller, RangeRequest message) {
+  private CompletableFuture<Object> range(Caller caller, RangeRequest message) {
     Request range = StoreRequests.range(message);
     return (message.getSerializable()
             ? store.readStale(caller, range, Result.Range.class)
@@ -71,14 +68,14 @@ public record KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
         .thenApply(result -> StoreReplies.put(ids.header(result.revision()), result));
   }
 
-  private CompletableFuture<DeleteRangeResponse> delete(Caller caller, DeleteRangeRequest message) {
+  private CompletableFuture<Object> delete(Caller caller, DeleteRangeRequest message) {
     requireSmall(message);
     return store
         .execute(caller, StoreRequests.delete(message), Result.DeleteRange.class)
         .thenApply(result -> StoreReplies.delete(ids.header(result.revision()), result));
   }
 
-  private CompletableFuture<TxnResponse> txn(Caller caller, TxnRequest message) {
+  private CompletableFuture<Object> txn(Caller caller, TxnRequest message) {
     Request.Txn txn = StoreRequests.txn(message);
     if (!txn.isReadOnly()) {
       requireSmall(message);

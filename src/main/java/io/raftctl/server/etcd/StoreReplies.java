@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftctl.proto.etcd.DeleteRangeResponse;
 import io.raftctl.proto.etcd.Event.EventType;
@@ -10,23 +11,29 @@ import io.raftctl.proto.etcd.RangeResponse;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
+import io.raftctl.server.connection.MessageView;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.Result;
+import java.util.List;
 
 /// Converts results of the store to messages of etcd.
 ///
 /// Replies within a transaction have a header with the revision only. The header of an inner
-/// transaction is empty, as in etcd.
+/// transaction is empty, as in etcd. A reply with many keys is a [MessageView].
 final class StoreReplies {
   private StoreReplies() {}
 
-  static RangeResponse range(ResponseHeader header, Result.Range result) {
+  static Object range(ResponseHeader header, Result.Range result) {
     RangeResponse.Builder reply =
         RangeResponse.newBuilder()
             .setHeader(header)
             .setCount(result.count())
             .setMore(result.more());
+    if (isLong(result.pairs())) {
+      return MessageView.of(
+          reply.build(), RangeResponse.KVS_FIELD_NUMBER, result.pairs(), StoreReplies::keyValue);
+    }
     result.pairs().forEach(pair -> reply.addKvs(keyValue(pair)));
     return reply.build();
   }
@@ -39,30 +46,66 @@ final class StoreReplies {
     return reply.build();
   }
 
-  static DeleteRangeResponse delete(ResponseHeader header, Result.DeleteRange result) {
+  static Object delete(ResponseHeader header, Result.DeleteRange result) {
     DeleteRangeResponse.Builder reply =
         DeleteRangeResponse.newBuilder().setHeader(header).setDeleted(result.deleted());
+    if (isLong(result.previous())) {
+      return MessageView.of(
+          reply.build(),
+          DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
+          result.previous(),
+          StoreReplies::keyValue);
+    }
     result.previous().forEach(pair -> reply.addPrevKvs(keyValue(pair)));
     return reply.build();
   }
 
-  static TxnResponse txn(ResponseHeader header, Result.Txn result) {
+  static Object txn(ResponseHeader header, Result.Txn result) {
     TxnResponse.Builder reply =
         TxnResponse.newBuilder().setHeader(header).setSucceeded(result.succeeded());
-    result.results().forEach(inner -> reply.addResponses(operation(inner)));
+    if (keyCount(result) > MessageView.SHORT_LIST_MAX) {
+      return MessageView.of(
+          reply.build(),
+          TxnResponse.RESPONSES_FIELD_NUMBER,
+          result.results(),
+          StoreReplies::operation);
+    }
+    result.results().forEach(inner -> reply.addResponses((ResponseOp) operation(inner)));
     return reply.build();
   }
 
-  private static ResponseOp operation(Result result) {
-    ResponseHeader header = ResponseHeader.newBuilder().setRevision(result.revision()).build();
-    ResponseOp.Builder reply = ResponseOp.newBuilder();
+  private static boolean isLong(List<?> pairs) {
+    return pairs.size() > MessageView.SHORT_LIST_MAX;
+  }
+
+  private static long keyCount(Result result) {
     return switch (result) {
-      case Result.Range range -> reply.setResponseRange(range(header, range)).build();
-      case Result.Put put -> reply.setResponsePut(put(header, put)).build();
+      case Result.Range range -> range.pairs().size();
+      case Result.DeleteRange delete -> delete.previous().size();
+      case Result.Txn txn -> txn.results().stream().mapToLong(StoreReplies::keyCount).sum();
+      default -> 0;
+    };
+  }
+
+  private static Object operation(int field, Object reply) {
+    return reply instanceof Message message
+        ? ResponseOp.newBuilder()
+            .setField(ResponseOp.getDescriptor().findFieldByNumber(field), message)
+            .build()
+        : new MessageView(ResponseOp.getDefaultInstance(), field, List.of(reply));
+  }
+
+  private static Object operation(Result result) {
+    ResponseHeader header = ResponseHeader.newBuilder().setRevision(result.revision()).build();
+    return switch (result) {
+      case Result.Range range ->
+          operation(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, range(header, range));
+      case Result.Put put -> ResponseOp.newBuilder().setResponsePut(put(header, put)).build();
       case Result.DeleteRange delete ->
-          reply.setResponseDeleteRange(delete(header, delete)).build();
+          operation(ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER, delete(header, delete));
       case Result.Txn txn ->
-          reply.setResponseTxn(txn(ResponseHeader.getDefaultInstance(), txn)).build();
+          operation(
+              ResponseOp.RESPONSE_TXN_FIELD_NUMBER, txn(ResponseHeader.getDefaultInstance(), txn));
       case Result.Compact _, Result.LeaseGrant _, Result.LeaseRevoke _, Result.LeaseTimes _ ->
           throw new AssertionError("no part of a transaction: " + result);
     };

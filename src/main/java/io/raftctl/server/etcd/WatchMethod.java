@@ -1,12 +1,12 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
-import io.raftctl.proto.etcd.Event;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.connection.MessageView;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.store.WatchOptions;
 import io.raftctl.service.store.WatchReply;
@@ -23,7 +23,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
 
   public RpcMethod<?, ?> method() {
     return new RpcMethod<>(
-        WatchGrpc.getWatchMethod(),
+        RpcMethod.withViews(WatchGrpc.getWatchMethod()),
         ClientRole.READ,
         (caller, client) ->
             watches.open(caller, client.encoding(this::encode)).decoding(WatchMethod::decode));
@@ -55,7 +55,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
             wanted.getProgressNotify()));
   }
 
-  private List<WatchResponse> encode(WatchReply typed) {
+  private List<Object> encode(WatchReply typed) {
     return switch (typed) {
       case WatchReply.Events events -> fragments(events);
       case WatchReply.Progress(long id, long revision) -> List.of(reply(id, revision).build());
@@ -79,27 +79,39 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
   private static String text(WatchReply.Reason reason) {
     return switch (reason) {
       case DENIED -> "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+      case NO_MEMORY ->
+          "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch";
       case EMPTY_RANGE -> "mvcc: watcher range is empty";
       case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
     };
   }
 
-  private List<WatchResponse> fragments(WatchReply.Events events) {
-    List<WatchResponse> fragments = new ArrayList<>();
-    WatchResponse.Builder reply = reply(events.id(), events.revision());
+  private List<Object> fragments(WatchReply.Events events) {
+    List<Object> fragments = new ArrayList<>();
+    List<KeyChange> all = events.events();
+    int first = 0;
     long bytes = 0;
-    for (KeyChange change : events.events()) {
-      Event next = StoreReplies.event(change);
-      bytes += next.getSerializedSize();
-      if (events.mayBeSplit() && bytes > FRAGMENT_BYTES_MAX && reply.getEventsCount() > 0) {
-        fragments.add(reply.setFragment(true).build());
-        reply = reply(events.id(), events.revision());
-        bytes = next.getSerializedSize();
+    for (int next = 0; events.mayBeSplit() && next < all.size(); next++) {
+      int size = StoreReplies.event(all.get(next)).getSerializedSize();
+      bytes += size;
+      if (bytes > FRAGMENT_BYTES_MAX && next > first) {
+        fragments.add(fragment(events, all.subList(first, next), true));
+        first = next;
+        bytes = size;
       }
-      reply.addEvents(next);
     }
-    fragments.add(reply.build());
+    fragments.add(fragment(events, all.subList(first, all.size()), false));
     return fragments;
+  }
+
+  private Object fragment(WatchReply.Events events, List<KeyChange> part, boolean moreFollow) {
+    WatchResponse.Builder reply = reply(events.id(), events.revision()).setFragment(moreFollow);
+    if (part.size() > MessageView.SHORT_LIST_MAX) {
+      return MessageView.of(
+          reply.build(), WatchResponse.EVENTS_FIELD_NUMBER, part, StoreReplies::event);
+    }
+    part.forEach(change -> reply.addEvents(StoreReplies.event(change)));
+    return reply.build();
   }
 
   private WatchResponse.Builder reply(long id, long revision) {

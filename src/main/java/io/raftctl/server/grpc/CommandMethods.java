@@ -25,7 +25,7 @@ public record CommandMethods(CommandService commands, IoThread io) {
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         new RpcMethod<>(
-            ClientGrpc.getSubmitMethod(),
+            RpcMethod.withViews(ClientGrpc.getSubmitMethod()),
             ClientRole.READ, // Each command that is no read needs the role WRITE.
             (caller, client) -> new SubmitStream(commands, io, caller, client)),
         RpcMethod.unary(ClientGrpc.getOutcomeMethod(), WRITE, this::outcome),

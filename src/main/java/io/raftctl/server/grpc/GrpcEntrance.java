@@ -11,6 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.connection.GuardedService;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
@@ -94,7 +95,9 @@ public final class GrpcEntrance {
     Replies<A> replies = new Replies<>(call, entrance);
     try {
       Credentials client = CallHeaders.credentials(call, headers);
-      Caller caller = CallHeaders.read(access.admit(client, method.role(), entrance), headers);
+      Caller caller =
+          CallHeaders.read(access.admit(client, method.role(), entrance), headers)
+              .withMemory(GuardedService.memoryOf(call));
       boolean needsLeader = CallHeaders.requiresLeader(headers);
       if (needsLeader) {
         requirement.check();

@@ -6,6 +6,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.CommandOutcome;
 import io.raftctl.proto.v1.CommandRequest;
+import io.raftctl.proto.v1.Done;
 import io.raftctl.proto.v1.Forgotten;
 import io.raftctl.proto.v1.Indeterminate;
 import io.raftctl.proto.v1.NotLeader;
@@ -13,6 +14,7 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.Refused;
 import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
+import io.raftctl.server.connection.LazyMessage;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
@@ -23,6 +25,7 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.transport.grpc.IoThread;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -48,7 +51,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   private static final long REQUEST_BYTES_MAX = 32 << 20;
   private static final long BATCH_BYTES_MAX = 256 << 10;
 
-  /// A reply is one message, which both sides hold in memory. HTTP sends replies of any length in
+  /// A reply is one message, which the client holds in memory. HTTP sends replies of any length in
   /// pieces.
   static final int REPLY_CHARS_MAX = 16 << 20;
 
@@ -61,7 +64,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   private final CommandService commands;
   private final IoThread io;
   private final Caller caller;
-  private final ReplyStream<OutcomeBatch> responses;
+  private final ReplyStream<Object> responses;
   private final ConcurrentLinkedQueue<Answered> answered = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainPlanned = new AtomicBoolean();
 
@@ -86,13 +89,11 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   private @Nullable RequestException refusal;
 
   /// @param bytes the size of the command, which counts as pending until the outcome is sent
-  /// @param made whether the reply was made later
-  private record Answered(CommandOutcome.Builder outcome, int bytes, boolean made) {}
+  private record Answered(CommandOutcome.Builder outcome, int bytes) {}
 
   private record LateReply(CommandOutcome.Builder outcome, Answer.Done done, int bytes) {}
 
-  SubmitStream(
-      CommandService commands, IoThread io, Caller caller, ReplyStream<OutcomeBatch> responses) {
+  SubmitStream(CommandService commands, IoThread io, Caller caller, ReplyStream<Object> responses) {
     this.commands = commands;
     this.io = io;
     this.caller = caller;
@@ -234,31 +235,50 @@ final class SubmitStream implements RequestStream<CommandBatch> {
     };
   }
 
-  /// Creates the text of a reply. Stops early if the client is gone or the text is too long.
+  /// Measures the text of a reply, which is made again while it is sent. Stops early if the client
+  /// is gone or the text is too long.
   private void makeReply(LateReply read) {
-    Reply reply = read.done.reply();
-    StringBuilder text = new StringBuilder();
-    for (String piece : reply.pieces()) {
-      if (ended || text.length() > REPLY_CHARS_MAX) {
+    Iterable<String> pieces = read.done.reply().pieces();
+    long chars = 0;
+    long bytes = 0;
+    for (String piece : pieces) {
+      if (ended || chars > REPLY_CHARS_MAX) {
         break;
       }
-      text.append(piece);
+      chars += piece.length();
+      bytes += piece.getBytes(StandardCharsets.UTF_8).length;
     }
-    if (text.length() > REPLY_CHARS_MAX) {
-      read.outcome.setRefused(
-          Refused.newBuilder()
-              .setReason(
-                  "the reply is larger than 16 MiB; read it over HTTP, which sends it in pieces"));
+    Object batch;
+    if (chars > REPLY_CHARS_MAX) {
+      String reason =
+          "the reply is larger than 16 MiB; read it over HTTP, which sends it in pieces";
+      read.outcome.setRefused(Refused.newBuilder().setReason(reason));
+      batch = OutcomeBatch.newBuilder().addOutcomes(read.outcome).build();
     } else {
-      Reply made = new Reply(reply.ok(), text.toString());
-      read.outcome.setDone(WireRequestState.done(read.done.id(), made));
+      Done withoutText = WireRequestState.done(read.done.id(), Reply.ok(""));
+      LazyMessage text = LazyMessage.ofText(pieces, bytes).asField(Done.REPLY_FIELD_NUMBER);
+      LazyMessage done =
+          LazyMessage.of(withoutText).and(text).asField(CommandOutcome.DONE_FIELD_NUMBER);
+      batch =
+          LazyMessage.of(read.outcome.build())
+              .and(done)
+              .asField(OutcomeBatch.OUTCOMES_FIELD_NUMBER);
     }
-    answered.add(new Answered(read.outcome, read.bytes, true));
-    wake();
+    io.execute(() -> sendLate(batch, read.bytes));
+  }
+
+  private void sendLate(Object batch, int commandBytes) {
+    if (!ended) {
+      responses.send(batch);
+    }
+    pending--;
+    pendingBytes -= commandBytes;
+    making = false;
+    drain();
   }
 
   private void add(CommandOutcome.Builder outcome, int bytes) {
-    answered.add(new Answered(outcome, bytes, false));
+    answered.add(new Answered(outcome, bytes));
     wake();
   }
 
@@ -277,7 +297,13 @@ final class SubmitStream implements RequestStream<CommandBatch> {
     LateReply next = ended || making || !responses.isReady() ? null : lateReplies.poll();
     if (next != null) {
       making = true;
-      Thread.ofVirtual().name("reply").start(() -> makeReply(next));
+      var _ =
+          caller
+              .memory()
+              .awaitRead(0)
+              .thenRun(() -> Thread.ofVirtual().name("reply").start(() -> makeReply(next)));
+    } else if (!making && responses.isReady()) {
+      caller.memory().endRead();
     }
     if ((clientDone || refusal != null) && pending == 0 && !ended) {
       ended = true;
@@ -298,7 +324,6 @@ final class SubmitStream implements RequestStream<CommandBatch> {
       bytes += next.outcome.getDone().getReply().length();
       pending--;
       pendingBytes -= next.bytes;
-      making &= !next.made;
     }
     return batch.build();
   }

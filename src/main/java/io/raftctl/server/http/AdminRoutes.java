@@ -9,6 +9,7 @@ import io.raftctl.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
@@ -17,6 +18,7 @@ import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.TokenService;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.transport.Link;
 import java.time.Duration;
@@ -86,12 +88,26 @@ public record AdminRoutes(
   public RouteResponse log(RouteRequest request, Caller caller) throws InterruptedException {
     long from = Objects.requireNonNullElse(request.number("from", 1, Long.MAX_VALUE), 1L);
     Long waitMillis = request.number("waitMillis", 0, Limits.LOG_WAIT_MAX.toMillis());
+    Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
+    byte[] lines = logLines(from, wait);
+    if (lines.length > Budget.SMALL_BYTES) {
+      CompletableFuture<Void> memory = caller.memory().awaitRead(lines.length);
+      if (!memory.isDone()) {
+        lines = new byte[0]; // A request that waits must hold no lines.
+        Blocking.await(memory);
+        lines = logLines(from, wait);
+      }
+    }
+    return new RouteResponse(200, "application/x-ndjson", lines);
+  }
+
+  private byte[] logLines(long from, Duration wait) throws InterruptedException {
     StringBuilder lines = new StringBuilder();
-    for (Entry entry : admin.log(from, Duration.ofMillis(waitMillis == null ? 0 : waitMillis))) {
+    for (Entry entry : admin.log(from, wait)) {
       JsonObject line = EntryJson.of(entry, served.node().applied(entry.index()));
       lines.append(JsonWriter.string(line)).append('\n');
     }
-    return new RouteResponse(200, "application/x-ndjson", lines.toString().getBytes(UTF_8));
+    return lines.toString().getBytes(UTF_8);
   }
 
   /// Cuts or heals links at the right node: the named one, the sender of the link, or this one.

@@ -155,7 +155,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
         .thenApply(
             state ->
                 RouteResponse.inPieces(
-                    200, "application/octet-stream", 1 << 20, to -> write(state, to)));
+                    200, "application/octet-stream", 400 << 10, to -> write(state, to)));
   }
 
   private void write(AppliedState state, OutputStream target) throws IOException {

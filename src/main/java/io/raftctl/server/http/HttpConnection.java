@@ -29,6 +29,7 @@ import io.raftctl.server.connection.Connection;
 import io.raftctl.server.connection.PieceSender;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,6 +76,8 @@ final class HttpConnection extends ChannelDuplexHandler {
   private final Queue<Object> early = new ArrayDeque<>();
 
   private @Nullable HttpRequest head;
+  private @Nullable RouteRequest decoded;
+  private @Nullable RequestMemory memory;
   private byte[] body = NO_BYTES;
   private int bodyBytes;
   private int receivedSecond;
@@ -172,7 +175,31 @@ final class HttpConnection extends ChannelDuplexHandler {
       refuse(ctx, Routes.Refusal.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > BODY_BYTES_MAX) {
       refuse(ctx, Routes.Refusal.TOO_LARGE, restFollows);
-    } else if (!makeRoom(HttpUtil.getContentLength(request, 0L))) {
+    } else {
+      admit(ctx, request, restFollows);
+    }
+  }
+
+  /// Checks the client and the budget before any of the body is kept.
+  private void admit(ChannelHandlerContext ctx, HttpRequest request, boolean restFollows) {
+    try {
+      decoded =
+          RouteRequest.of(
+              request,
+              PortTls.session(ctx.pipeline()) != null,
+              RequestClient.of(ctx.channel(), request.headers()),
+              NO_BYTES,
+              action -> ctx.executor().execute(() -> watch(ctx, action)));
+    } catch (IllegalArgumentException badEscapes) {
+      refuse(ctx, Routes.Refusal.MALFORMED, restFollows);
+      return;
+    }
+    long length = HttpUtil.getContentLength(request, 0L);
+    boolean hasBody = length > 0 || HttpUtil.isTransferEncodingChunked(request);
+    RouteResponse denied = hasBody ? routes.refuseHead(decoded) : null;
+    if (denied != null) {
+      refuse(ctx, denied, restFollows);
+    } else if (!makeRoom(length)) {
       refuse(ctx, Routes.Refusal.BUSY, restFollows);
     } else if (!restFollows) {
       ctx.writeAndFlush(
@@ -188,12 +215,16 @@ final class HttpConnection extends ChannelDuplexHandler {
       return true;
     }
     int size = (int) Math.min(Math.max(bytes, 2L * body.length), Math.max(bytes, BODY_BYTES_MAX));
-    Hold hold = connection.account().tryTake(Share.REQUESTS, size - body.length);
-    if (hold != null) {
-      holds.add(hold);
+    boolean hasRoom = tryTake(Share.REQUESTS, size - body.length);
+    if (hasRoom) {
       body = Arrays.copyOf(body, size);
     }
-    return hold != null;
+    return hasRoom;
+  }
+
+  private boolean tryTake(Share share, long bytes) {
+    Hold hold = connection.account().tryTake(share, bytes);
+    return hold != null && holds.add(hold);
   }
 
   private static boolean isEncoded(HttpRequest request) {
@@ -222,7 +253,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private void dispatch(ChannelHandlerContext ctx) {
     HttpRequest request = head;
-    if (request == null) {
+    if (request == null || decoded == null) {
       return;
     }
     step = Step.ANSWERING;
@@ -231,18 +262,10 @@ final class HttpConnection extends ChannelDuplexHandler {
     byte[] bytes = bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes);
     body = NO_BYTES;
     boolean keepAlive = HttpUtil.isKeepAlive(request);
-    try {
-      routes.handle(
-          RouteRequest.of(
-              request,
-              PortTls.session(ctx.pipeline()) != null,
-              RequestClient.of(ctx.channel(), request.headers()),
-              bytes,
-              action -> ctx.executor().execute(() -> watch(ctx, action))),
-          response -> ctx.executor().execute(() -> answer(ctx, response, keepAlive)));
-    } catch (IllegalArgumentException badEscapes) {
-      answer(ctx, routes.refusal(Routes.Refusal.MALFORMED), keepAlive);
-    }
+    memory = new RequestMemory(connection.account());
+    routes.handle(
+        decoded.with(bytes, memory),
+        response -> ctx.executor().execute(() -> answer(ctx, response, keepAlive)));
   }
 
   /// Runs the action when the client closes the connection. Netty notices this only while it reads
@@ -255,7 +278,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void answer(ChannelHandlerContext ctx, RouteResponse response, boolean keepAlive) {
-    releaseMemory();
+    releaseBody();
     RouteResponse.Stream stream = response.stream();
     if (stream != null) {
       awaitMemory(ctx, response, stream, keepAlive);
@@ -273,28 +296,16 @@ final class HttpConnection extends ChannelDuplexHandler {
       boolean keepAlive) {
     Runnable start = () -> startStream(ctx, response, stream, keepAlive);
     RouteResponse.Memory needed = response.memory();
-    if (needed == null || !ctx.channel().isActive()) {
+    if (needed == null || memory == null || memory.hasRead()) {
       start.run();
-      return;
-    }
-    Hold hold = null;
-    if (needed.share() != Share.STREAMS) {
-      hold =
-          connection
-              .account()
-              .take(needed.share(), needed.bytes(), _ -> ctx.executor().execute(start));
-    } else if (hasPlace) {
-      hold = connection.account().tryTake(needed.share(), needed.bytes());
-    }
-    if (hold == null) {
+    } else if (needed.share() == Share.READS) {
+      var _ = memory.awaitRead(needed.bytes()).thenRunAsync(start, ctx.executor());
+    } else if (hasPlace && tryTake(needed.share(), needed.bytes())) {
+      start.run();
+    } else {
       stream.close();
       disconnected.run();
       answer(ctx, routes.refusal(Routes.Refusal.BUSY), keepAlive);
-      return;
-    }
-    holds.add(hold);
-    if (hold.isGranted()) {
-      start.run();
     }
   }
 
@@ -352,6 +363,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
     step = Step.READING;
     head = null;
+    decoded = null;
     connection.setBusy(false);
     closeAfter(ctx, IDLE_MAX);
     while (step != Step.ANSWERING && !early.isEmpty()) {
@@ -434,6 +446,14 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void releaseMemory() {
+    releaseBody();
+    if (memory != null) {
+      memory.close();
+      memory = null;
+    }
+  }
+
+  private void releaseBody() {
     holds.forEach(Hold::close);
     holds.clear();
     body = NO_BYTES;

@@ -42,7 +42,7 @@ final class ReplyBody {
     return RouteResponse.inPieces(
         200,
         "application/json",
-        8L * SHORT_CHARS_MAX,
+        2L * SHORT_CHARS_MAX,
         target -> {
           write(around.substring(0, at), target);
           for (Iterator<String> pieces = reply.pieces().iterator(); pieces.hasNext(); ) {

@@ -1,7 +1,11 @@
 package io.raftctl.server.http;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 
 /// The target of a [RouteResponse.Stream]. Each write is one chunk of HTTP, unless a longer chunk
 /// has begun.
@@ -13,6 +17,12 @@ public abstract class ResponseBody extends OutputStream {
     if (target instanceof ResponseBody body) {
       body.beginChunk(length);
     }
+  }
+
+  /// Collects the text of a long response into pieces. It must be flushed at the end.
+  public static Writer textWriter(OutputStream target) {
+    return new OutputStreamWriter(
+        new BufferedOutputStream(target, 32 << 10), StandardCharsets.UTF_8);
   }
 
   abstract void beginChunk(long length);

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.budget.RequestMemory;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param onDisconnect takes an action that runs if the client closes the connection before it has
 ///   the whole answer. Used only for answers that may take very long, because a client that closes
 ///   only its sending side then gets no answer
+/// @param memory the part of the node's budget that the answer may use
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
 public record RouteRequest(
     String method,
@@ -39,7 +41,8 @@ public record RouteRequest(
     Credentials client,
     Map<String, String> headers,
     byte[] body,
-    Consumer<Runnable> onDisconnect) {
+    Consumer<Runnable> onDisconnect,
+    RequestMemory memory) {
   /// The request headers that are passed on to the routes.
   private static final List<String> HEADERS =
       List.of("If-Match", "If-None-Match", "Last-Event-ID", "Prefer");
@@ -94,7 +97,14 @@ public record RouteRequest(
         client,
         headers,
         body,
-        onDisconnect);
+        onDisconnect,
+        RequestMemory.UNLIMITED);
+  }
+
+  /// The request that has this head.
+  RouteRequest with(byte[] whole, RequestMemory limited) {
+    return new RouteRequest(
+        method, path, query, repeated, provenance, client, headers, whole, onDisconnect, limited);
   }
 
   /// The route as `GET /path`. HEAD has the route of GET; the connection leaves out the body.

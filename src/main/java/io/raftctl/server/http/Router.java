@@ -84,7 +84,7 @@ public final class Router implements Routes {
     Route route = find(request);
     Caller caller;
     try {
-      caller = admit(route, request);
+      caller = admit(route, request).withMemory(request.memory());
     } catch (RequestException refusal) {
       done.accept(HttpProblems.json(refusal));
       return;

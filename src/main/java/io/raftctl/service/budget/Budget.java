@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// - Takers that wait are served in the order of their arrival, the small ones first.
 /// - Nothing is too large. A taker that asks for more than three quarters of a share gets these
 ///   three quarters, and so runs alone.
+@SuppressWarnings({"EnumOrdinal", "ReferenceEquality"}) // Arrays, because each request counts.
 public final class Budget {
   /// The most that an account holds of a share and still counts as small.
   public static final int SMALL_BYTES = 16 << 10;
@@ -98,6 +99,11 @@ public final class Budget {
         }
       }
       return hold;
+    }
+
+    /// The size of a share, for all accounts together.
+    public long limit(Share share) {
+      return pool(share).limit;
     }
 
     private Pool pool(Share share) {

@@ -40,6 +40,9 @@ public final class StoreService implements AutoCloseable {
   private static final Request.Range NEWEST_REVISION =
       Request.Range.count(KeyRange.key(Bytes.wrap(new byte[1]))).at(Long.MIN_VALUE);
 
+  /// A result of this size needs no memory beyond that of its request.
+  private static final int SHORT_LIST_BYTES_MAX = 1 << 10;
+
   private final Node node;
   private final ReplicatedStore store;
   private final Admission admission;
@@ -119,12 +122,9 @@ public final class StoreService implements AutoCloseable {
     if (keys == null) {
       return execute(caller, request, type);
     }
-    return CompletableFuture.supplyAsync(
-        () -> {
-          admission.checkRequest(caller, request);
-          return select(keys, request, type);
-        },
-        executorFor(request));
+    return CompletableFuture.runAsync(
+            () -> admission.checkRequest(caller, request), executorFor(request))
+        .thenCompose(_ -> selectWithMemory(caller, keys, request, type));
   }
 
   private <R extends Result> CompletableFuture<R> read(
@@ -143,7 +143,30 @@ public final class StoreService implements AutoCloseable {
     return (store.keySpace() == null
             ? newestRevision(caller).thenCompose(_ -> current.get())
             : current.get())
-        .thenApplyAsync(keys -> select(keys, request, type), executorFor(request));
+        .thenComposeAsync(
+            keys -> selectWithMemory(caller, keys, request, type), executorFor(request));
+  }
+
+  /// A long list is made only once there is memory for it. It shares the values of the store.
+  private <R extends Result> CompletableFuture<R> selectWithMemory(
+      Caller caller, KeySpace keys, Request request, Class<R> type) {
+    long bytes = listBytes(keys, request);
+    return bytes <= SHORT_LIST_BYTES_MAX
+        ? CompletableFuture.completedFuture(select(keys, request, type))
+        : caller
+            .memory()
+            .awaitRead(bytes)
+            .thenApplyAsync(_ -> select(keys, request, type), atLength);
+  }
+
+  /// The estimated memory of the result: a reference for each key, or an object without the value.
+  private static long listBytes(KeySpace keys, Request request) {
+    if (!(request instanceof Request.Range range)) {
+      return 64 * keys.keysAtOnce(request);
+    }
+    long count = range.keys().isSingleKey() ? 1 : keys.keysAtOnce(request);
+    return (range.keysOnly() ? 64 : 8)
+        * (range.limit() > 0 ? Math.min(count, range.limit()) : count);
   }
 
   private <R extends Result> R select(KeySpace keys, Request request, Class<R> type) {

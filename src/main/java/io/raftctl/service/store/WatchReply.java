@@ -17,7 +17,8 @@ public sealed interface WatchReply {
   enum Reason {
     DENIED,
     EMPTY_RANGE,
-    DUPLICATE_ID
+    DUPLICATE_ID,
+    NO_MEMORY
   }
 
   /// @param revision the client has all events up to it

@@ -5,6 +5,7 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.budget.Share;
 import io.raftctl.store.keyspace.KeyRange;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -16,7 +17,8 @@ import java.util.function.Supplier;
 /// Reports changes of keys. Each node reports the changes that it has applied, so a watch goes on
 /// without a leader. Any thread may call.
 public final class WatchService {
-  private static final long REPLIES_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+  /// The least for a stream, however many there are.
+  private static final long REPLY_BYTES_MIN = 4 << 10;
 
   private final ReplicatedStore store;
   private final Admission admission;
@@ -50,7 +52,7 @@ public final class WatchService {
             background,
             caller,
             client,
-            this::replyBytesMax,
+            () -> replyBytesMax(caller),
             streams::remove);
     streams.add(stream);
     return stream;
@@ -70,10 +72,10 @@ public final class WatchService {
 
   /// As in etcd, a client that is late gets much of the history in one reply. But all streams
   /// together may occupy only a part of the heap, even if no client reads its reply.
-  private long replyBytesMax() {
+  private long replyBytesMax(Caller caller) {
     return Math.clamp(
-        REPLIES_BYTES_MAX / Math.max(1, streams.size()),
-        KeyWatch.REPLY_BYTES_MIN,
+        caller.memory().account().limit(Share.WATCHES) / Math.max(1, streams.size()),
+        REPLY_BYTES_MIN,
         KeyWatch.REPLY_BYTES_MAX);
   }
 

@@ -6,6 +6,8 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.Share;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.StoreException;
@@ -31,10 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// not take more replies, so at most one batch of events waits beyond the buffer of the entrance.
 final class WatchStream implements RequestStream<WatchRequest> {
   /// No more requests are taken from the connection while the waiting ones are larger than this.
-  private static final long WAITING_BYTES_MAX = 1 << 20;
+  private static final long WAITING_BYTES_MAX = 32 << 10;
 
   /// The estimated memory of a waiting request without its content.
   private static final long REQUEST_BYTES = 100;
+
+  /// The memory of a watch without its keys.
+  private static final long WATCH_BYTES = 600;
 
   private final ReplicatedStore store;
   private final WatchStarts starts;
@@ -77,9 +82,9 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// The watches that may report events.
   private final Map<Long, KeyWatch> watches = new TreeMap<>();
 
-  /// The ids of the watches that a compaction has ended. As in etcd, the client has to cancel such
-  /// a watch before it can use the id again.
-  private final Set<Long> compactedIds = new TreeSet<>();
+  /// The memory of each id in use. As in etcd, the client has to cancel a watch that a compaction
+  /// has ended before it can use the id again.
+  private final Map<Long, Hold> usedIds = new TreeMap<>();
 
   /// The ids of the watches that have sent events since the last progress report.
   private final Set<Long> active = new TreeSet<>();
@@ -232,6 +237,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     ended = true;
     watches.values().forEach(watch -> notifier.remove(watch.keys(), watch));
     watches.clear();
+    usedIds.values().forEach(Hold::close);
     notifier.remove(onProgress);
     notifier.remove(onReported);
     onEnd.accept(this);
@@ -274,10 +280,17 @@ final class WatchStream implements RequestStream<WatchRequest> {
 
   /// @param now the newest revision
   private void begin(WatchRequest.Create wanted, long now) {
+    long bytes = WATCH_BYTES + wanted.keys().start().length() + wanted.keys().end().length();
+    Hold memory = caller.memory().account().tryTake(Share.WATCHES, bytes);
+    if (memory == null) {
+      refuse(WatchReply.Reason.NO_MEMORY);
+      return;
+    }
     long from = isOnlyNew(wanted) ? now + 1 : wanted.from();
     KeyWatch watch =
         new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);
     watches.put(watch.id(), watch);
+    usedIds.put(watch.id(), memory);
     client.send(new WatchReply.Created(watch.id(), now));
     if (from < 0) {
       cancelCompacted(watch);
@@ -301,7 +314,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   }
 
   private boolean isUsed(long id) {
-    return watches.containsKey(id) || compactedIds.contains(id);
+    return usedIds.containsKey(id);
   }
 
   private void cancel(long id) {
@@ -309,7 +322,10 @@ final class WatchStream implements RequestStream<WatchRequest> {
     if (watch != null) {
       notifier.remove(watch.keys(), watch);
     }
-    if (watch != null || compactedIds.remove(id)) {
+    Hold memory = usedIds.remove(id);
+    if (memory != null) {
+      memory.close();
+      active.remove(id);
       client.send(new WatchReply.Cancelled(id, store.keysOrNone().revision()));
     }
   }
@@ -330,7 +346,6 @@ final class WatchStream implements RequestStream<WatchRequest> {
 
   private void cancelCompacted(KeyWatch watch) {
     watches.remove(watch.id());
-    compactedIds.add(watch.id());
     long oldest = store.keysOrNone().watchableRevision(watch.position() + 1);
     client.send(new WatchReply.Compacted(watch.id(), oldest));
   }

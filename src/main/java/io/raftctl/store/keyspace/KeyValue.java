@@ -141,7 +141,7 @@ public sealed class KeyValue {
     hash.update(value);
   }
 
-  KeyValue withoutValue() {
+  public KeyValue withoutValue() {
     return of(key, Bytes.EMPTY, createRevision(), modRevision, version(), lease());
   }
 

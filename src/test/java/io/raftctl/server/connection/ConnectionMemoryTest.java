@@ -96,6 +96,12 @@ class ConnectionMemoryTest {
   }
 
   @Test
+  void clientWithoutPermissionIsRefusedBeforeItsBodyIsKept() throws Exception {
+    assertThat(status(port.send(UPLOAD.replace("PUT /", "PUT /denied")))).isEqualTo(403);
+    assertThat(port.budget.used(Share.REQUESTS)).isZero();
+  }
+
+  @Test
   void replyMayBeLargerThanTheWholeBudget() {
     var client = KVGrpc.newBlockingStub(port.channel());
     assertThat(client.range(keys(20)).equals(SmallPort.range(20))).isTrue();

@@ -228,6 +228,11 @@ final class SmallPort implements AutoCloseable {
     }
 
     @Override
+    public RouteResponse refuseHead(RouteRequest head) {
+      return head.path().equals("/denied") ? RouteResponse.json(403, "{}") : null;
+    }
+
+    @Override
     public RouteResponse refusal(Refusal refusal) {
       return RouteResponse.json(refusal == Refusal.BUSY ? 503 : 400, "{}");
     }

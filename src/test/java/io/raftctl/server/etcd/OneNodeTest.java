@@ -38,6 +38,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.fault.ShiftedClock;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.token.AccessToken;
@@ -483,7 +484,16 @@ class OneNodeTest {
       String method, String path, Map<String, String> query, Credentials client, String body) {
     RequestOrigin origin = new RequestOrigin(null, null, null, false, false);
     return new RouteRequest(
-        method, path, query, List.of(), origin, client, Map.of(), body.getBytes(UTF_8), _ -> {});
+        method,
+        path,
+        query,
+        List.of(),
+        origin,
+        client,
+        Map.of(),
+        body.getBytes(UTF_8),
+        _ -> {},
+        RequestMemory.UNLIMITED);
   }
 
   /// Sends a request in JSON.

@@ -87,6 +87,25 @@ class BudgetTest {
   }
 
   @Test
+  void longReadsWaitForEachOtherAndEndWithTheirRequests() {
+    RequestMemory first = new RequestMemory(budget.newAccount());
+    RequestMemory second = new RequestMemory(budget.newAccount());
+    RequestMemory third = new RequestMemory(budget.newAccount());
+    assertThat(first.awaitRead(limit)).isCompleted();
+    var abandoned = second.awaitRead(0);
+    var served = third.awaitRead(limit);
+    second.close();
+    assertThat(abandoned).isCancelled();
+    assertThat(served).isNotDone();
+    first.close();
+    assertThat(served).isCompleted();
+    assertThat(third.awaitRead(limit)).as("it replaces the earlier read").isCompleted();
+    third.close();
+    assertThat(third.awaitRead(0)).isCancelled();
+    assertThat(budget.used(Share.READS)).isZero();
+  }
+
+  @Test
   void shareIsNeverExceededAndReturnsToZero() {
     Random random = new Random(1);
     List<Account> accounts = new ArrayList<>();

@@ -69,6 +69,7 @@ public final class JsonGateway {
     methods.forEach(method -> this.methods.put(method.name(), method));
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
   public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller reader) {
     String path = request.path().replaceFirst("^/v3beta/", "/v3/");
     if (path.startsWith("/v3/auth/")) {
@@ -86,8 +87,8 @@ public final class JsonGateway {
     return Blocking.start(() -> call(method, request)).thenCompose(response -> response);
   }
 
-  @SuppressWarnings("unchecked") // All requests and replies of these methods are messages.
-  private <Q extends Message, A extends Message> CompletableFuture<RouteResponse> call(
+  @SuppressWarnings("unchecked") // All requests of these methods are messages.
+  private <Q extends Message, A> CompletableFuture<RouteResponse> call(
       RpcMethod<?, ?> untyped, RouteRequest request) {
     RpcMethod<Q, A> method = (RpcMethod<Q, A>) untyped;
     MethodDescriptor<Q, A> description = method.descriptor();
@@ -95,7 +96,8 @@ public final class JsonGateway {
     Caller caller;
     List<Q> messages;
     try {
-      caller = access.admit(request.client(), method.role(), Entrance.HTTP);
+      caller =
+          access.admit(request.client(), method.role(), Entrance.HTTP).withMemory(request.memory());
       messages = JsonMessages.parse(request.body(), Objects.requireNonNull(empty));
     } catch (RequestException refusal) {
       Status denied = Status.PERMISSION_DENIED.withDescription(refusal.message());

@@ -4,30 +4,37 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonStreamParser;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.server.connection.MessageView;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
 /// Messages as JSON, in the way of etcd: field names as in the .proto files, numbers of 64 bits as
 /// strings, bytes as base64, and no fields with default values. In requests, numbers of 64 bits may
 /// also be JSON numbers, and names may be in camel case. Unknown fields have no effect.
-final class JsonMessages {
+public final class JsonMessages {
   /// More values than any useful request has. Each takes far more memory than its text.
   private static final int VALUES_MAX = 100_000;
 
   private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+  /// A multiple of 3, so that the pieces of Base64 have no padding between them.
+  private static final int SHORT_BYTES_MAX = 6 << 10;
 
   private JsonMessages() {}
 
@@ -104,7 +111,60 @@ final class JsonMessages {
     }
   }
 
-  static void print(MessageOrBuilder message, Appendable text) throws IOException {
-    PRINTER.appendTo(message, text);
+  /// Whether the text of a message or a [MessageView] may be in memory as a whole.
+  static boolean isShort(Object reply) {
+    return reply instanceof Message message && message.getSerializedSize() <= SHORT_BYTES_MAX;
+  }
+
+  /// Prints a message or a [MessageView]. Protobuf's printer would copy each value as a whole, so
+  /// it gets only the short parts.
+  static void print(Object reply, Appendable text) throws IOException {
+    if (isShort(reply)) {
+      text.append(PRINTER.print((Message) reply));
+      return;
+    }
+    Message rest = reply instanceof MessageView view ? view.rest() : (Message) reply;
+    Map<FieldDescriptor, Object> fields =
+        reply instanceof MessageView view ? view.fields() : rest.getAllFields();
+    String separator = "";
+    text.append('{');
+    for (Map.Entry<FieldDescriptor, Object> field : fields.entrySet()) {
+      text.append(separator);
+      printField(rest, field.getKey(), field.getValue(), text);
+      separator = ",";
+    }
+    text.append('}');
+  }
+
+  private static void printField(
+      Message owner, FieldDescriptor field, Object value, Appendable text) throws IOException {
+    if (field.getType() != FieldDescriptor.Type.MESSAGE
+        && field.getType() != FieldDescriptor.Type.BYTES) {
+      String alone = PRINTER.print(owner.newBuilderForType().setField(field, value));
+      text.append(alone, 1, alone.length() - 1);
+      return;
+    }
+    text.append("\"" + field.getName() + (field.isRepeated() ? "\":[" : "\":"));
+    String separator = "";
+    for (Object element : field.isRepeated() ? (List<?>) value : List.of(value)) {
+      text.append(separator);
+      if (element instanceof ByteString bytes) {
+        printBase64(bytes.asReadOnlyByteBuffer(), text.append('"'));
+        text.append('"');
+      } else {
+        print(element, text);
+      }
+      separator = ",";
+    }
+    text.append(field.isRepeated() ? "]" : "");
+  }
+
+  /// Prints the remaining bytes in Base64, piece by piece.
+  public static void printBase64(ByteBuffer bytes, Appendable text) throws IOException {
+    while (bytes.hasRemaining()) {
+      byte[] piece = new byte[Math.min(bytes.remaining(), SHORT_BYTES_MAX / 2)];
+      bytes.get(piece);
+      text.append(Base64.getEncoder().encodeToString(piece));
+    }
   }
 }

@@ -2,10 +2,10 @@ package io.raftctl.server.etcd.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.server.http.ResponseBody;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
@@ -14,17 +14,19 @@ import io.raftctl.service.RequestStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the replies of a method, and makes the HTTP response. A stream has a line for each reply.
-final class JsonReplies<A extends Message> implements ReplyStream<A> {
+final class JsonReplies<A> implements ReplyStream<A> {
   /// A stream pauses while this many replies wait for the client.
-  private static final int WAITING_MAX = 8;
+  private static final int WAITING_MAX = 4;
 
   /// A line of a stream. Its text is made right before it is sent, because it may be very long.
   private interface Line {
@@ -42,6 +44,9 @@ final class JsonReplies<A extends Message> implements ReplyStream<A> {
 
   private volatile @Nullable RequestStream<?> requests;
   private volatile boolean hasEnded;
+
+  /// The service also pauses while a long reply is not sent.
+  private final AtomicInteger longLines = new AtomicInteger();
 
   /// @param isStream whether the method may send several replies
   JsonReplies(boolean isStream) {
@@ -77,7 +82,7 @@ final class JsonReplies<A extends Message> implements ReplyStream<A> {
 
   @Override
   public boolean isReady() {
-    return lines.size() < WAITING_MAX;
+    return lines.size() < WAITING_MAX && longLines.get() == 0;
   }
 
   @Override
@@ -86,6 +91,7 @@ final class JsonReplies<A extends Message> implements ReplyStream<A> {
       return;
     }
     if (isStream) {
+      longLines.addAndGet(JsonMessages.isShort(reply) ? 0 : 1);
       lines.add(body -> writeResult(reply, body));
       respondWithLines(200);
     } else {
@@ -112,14 +118,40 @@ final class JsonReplies<A extends Message> implements ReplyStream<A> {
     }
   }
 
-  private static void writeResult(Message result, OutputStream body) throws IOException {
-    // Base64 makes values a third longer.
-    ByteArrayOutputStream line = new ByteArrayOutputStream(result.getSerializedSize() / 2 * 3);
-    Writer text = JsonReply.writer(line);
+  /// A long line is printed twice: first for its length, then into the connection.
+  private void writeResult(Object result, OutputStream body) throws IOException {
+    if (JsonMessages.isShort(result)) {
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      printLine(result, line);
+      line.writeTo(body);
+      return;
+    }
+    ByteCount length = new ByteCount();
+    printLine(result, length);
+    ResponseBody.beginChunk(body, length.bytes);
+    printLine(result, body);
+    longLines.decrementAndGet();
+  }
+
+  private static void printLine(Object result, OutputStream target) throws IOException {
+    Writer text = new OutputStreamWriter(target, UTF_8);
     text.write("{\"result\":");
     JsonMessages.print(result, text);
     text.append("}\n").flush();
-    line.writeTo(body);
+  }
+
+  private static final class ByteCount extends OutputStream {
+    long bytes;
+
+    @Override
+    public void write(int b) {
+      bytes++;
+    }
+
+    @Override
+    public void write(byte[] all, int from, int length) {
+      bytes += length;
+    }
   }
 
   private void respondWithLines(int status) {
