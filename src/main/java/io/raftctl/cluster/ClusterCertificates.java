@@ -27,7 +27,11 @@ public final class ClusterCertificates {
 
   /// Whether the cluster uses TLS.
   public boolean exist() {
-    return Files.exists(file(CertificateAuthority.NAME, "crt"));
+    return Files.exists(authority());
+  }
+
+  private Path authority() {
+    return file(CertificateAuthority.NAME, "crt");
   }
 
   private Path file(String name, String ending) {
@@ -80,7 +84,7 @@ public final class ClusterCertificates {
       }
     }
     return List.of(
-        "--tls-ca=" + file(CertificateAuthority.NAME, "crt"),
+        "--tls-ca=" + authority(),
         "--tls-cert=" + file(node, "crt"),
         "--tls-key=" + file(node, "key"));
   }
@@ -90,9 +94,7 @@ public final class ClusterCertificates {
     return exist()
         ? " RAFTCTL_TLS_CA=%s RAFTCTL_TLS_CERT=%s RAFTCTL_TLS_KEY=%s"
             .formatted(
-                quoted(file(CertificateAuthority.NAME, "crt")),
-                quoted(file(CLIENT, "crt")),
-                quoted(file(CLIENT, "key")))
+                quoted(authority()), quoted(file(CLIENT, "crt")), quoted(file(CLIENT, "key")))
         : "";
   }
 
@@ -123,9 +125,7 @@ public final class ClusterCertificates {
   public void useInProcess() throws ClusterException {
     TlsIdentity other = TlsIdentity.ofProcess();
     if (exist()) {
-      TlsFiles files =
-          new TlsFiles(
-              file(CLIENT, "crt"), file(CLIENT, "key"), file(CertificateAuthority.NAME, "crt"));
+      TlsFiles files = new TlsFiles(file(CLIENT, "crt"), file(CLIENT, "key"), authority());
       try {
         TlsIdentity.useInProcess(TlsIdentity.load(files, _ -> {}));
       } catch (IOException e) {

@@ -34,15 +34,16 @@ final class ClusterClaim {
         () -> {
           List<ClusterDescription> others = registry.list();
           Optional<ClusterDescription> before = plan.directory().read();
-          List<ClusterDescription> here = new ArrayList<>(RunningCluster.in(plan.directory()));
-          before.ifPresent(here::add);
+          List<ClusterDescription> inDirectory =
+              new ArrayList<>(RunningCluster.in(plan.directory()));
+          before.ifPresent(inDirectory::add);
           // A second attempt must not be refused because of the first one.
           if (portsFrom < 0) {
-            refuseIfRunning(here, others);
+            refuseIfRunning(inDirectory, others);
             replaced = before;
             nodesWithData = plan.directory().ids();
           }
-          awaitEndOfLeftovers(here);
+          awaitEndOfLeftovers(inDirectory);
           ClusterDescription description = describe(before, places(before, others, portsFrom));
           plan.directory().write(description);
           registry.add(description.name(), description.directory());
@@ -60,22 +61,20 @@ final class ClusterClaim {
     return nodesWithData;
   }
 
-  private void refuseIfRunning(List<ClusterDescription> here, List<ClusterDescription> others)
+  private void refuseIfRunning(
+      List<ClusterDescription> inDirectory, List<ClusterDescription> others)
       throws ClusterException {
     List<ClusterDescription> same = new ArrayList<>(others);
     same.removeIf(other -> !other.name().equals(plan.name()));
-    same.addAll(here);
+    same.addAll(inDirectory);
     for (ClusterDescription existing : same) {
       State state = existing.state();
       if (state == State.DETACHED) {
         throw ClusterException.usage(
-            "the cluster "
-                + existing.name()
-                + " is already running, detached, in "
-                + existing.directory(),
-            "use it with: raftctl local-cluster attach "
-                + existing.name()
-                + "; or start another with --name");
+            "the cluster %s is already running, detached, in %s"
+                .formatted(existing.name(), existing.directory()),
+            "use it with: raftctl local-cluster attach %s; or start another with --name"
+                .formatted(existing.name()));
       }
       if (state == State.SUPERVISED) {
         throw ClusterException.usage(
@@ -87,8 +86,9 @@ final class ClusterClaim {
 
   /// Waits for nodes whose parent was killed a moment ago. They end by themselves, but use their
   /// data until then.
-  private static void awaitEndOfLeftovers(List<ClusterDescription> here) throws ClusterException {
-    for (ClusterDescription cluster : here) {
+  private static void awaitEndOfLeftovers(List<ClusterDescription> inDirectory)
+      throws ClusterException {
+    for (ClusterDescription cluster : inDirectory) {
       for (NodeDescription node : cluster.nodes()) {
         if (!Polling.untilOrFail(LEFTOVER_TIMEOUT, () -> !node.running())) {
           throw ClusterException.unavailable(
@@ -121,11 +121,8 @@ final class ClusterClaim {
       }
       if (fixed) {
         throw ClusterException.local(
-            "port "
-                + taken
-                + " is in use, and the cluster "
-                + plan.name()
-                + " cannot use another port",
+            "port %s is in use, and the cluster %s cannot use another port"
+                .formatted(taken, plan.name()),
             "stop the program that uses it");
       }
     }
@@ -167,12 +164,8 @@ final class ClusterClaim {
     int existing = known.size();
     if (existing > 0 && plan.nodes().isPresent() && plan.nodes().getAsInt() != existing) {
       throw ClusterException.usage(
-          "the cluster in "
-              + plan.directory().path()
-              + " has "
-              + existing
-              + " nodes, not "
-              + plan.nodes().getAsInt(),
+          "the cluster in %s has %s nodes, not %s"
+              .formatted(plan.directory().path(), existing, plan.nodes().getAsInt()),
           "start another with --name, or remove it: raftctl local-cluster rm " + plan.name());
     }
     return existing > 0 ? existing : plan.nodes().orElse(ClusterPlan.NODES_DEFAULT);

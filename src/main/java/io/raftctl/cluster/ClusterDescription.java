@@ -116,11 +116,7 @@ public record ClusterDescription(
     if (("," + founding).contains("," + id + "=")) {
       return List.of("--peers", founding);
     }
-    String others =
-        nodes.stream()
-            .filter(node -> !node.id().equals(id))
-            .map(NodeDescription::address)
-            .collect(Collectors.joining(","));
+    String others = without(List.of(id)).endpoints();
     // A lone node gets its own address and waits. It must never start a cluster of its own.
     String alone = node(id).map(NodeDescription::address).orElse("");
     return List.of("--join", others.isEmpty() ? alone : others);
@@ -167,13 +163,13 @@ public record ClusterDescription(
 
   /// The same cluster with this node, which replaces a node with the same id.
   ClusterDescription with(NodeDescription newNode) {
-    List<NodeDescription> others = new ArrayList<>(without(newNode.id()).nodes());
+    List<NodeDescription> others = new ArrayList<>(without(List.of(newNode.id())).nodes());
     others.add(newNode);
     return withNodes(others);
   }
 
-  ClusterDescription without(String id) {
-    return withNodes(nodes.stream().filter(node -> !node.id().equals(id)).toList());
+  ClusterDescription without(List<String> ids) {
+    return withNodes(nodes.stream().filter(node -> !ids.contains(node.id())).toList());
   }
 
   ClusterDescription withNodes(List<NodeDescription> others) {

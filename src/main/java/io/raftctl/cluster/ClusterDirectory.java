@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// program          `store`, or --exec-protocol and, from the second line on, --exec
 /// tls/             certificates and keys, with --tls
 /// ```
-public final class ClusterDirectory {
+public record ClusterDirectory(Path path) {
   private static final String TEMPORARY = "raftctl-";
   private static final String DESCRIPTION = "cluster.json";
   private static final String PROGRAM = "program";
@@ -62,10 +62,8 @@ public final class ClusterDirectory {
           "node-([0-9]{1,9})(\\.log|\\.ready)?|cluster\\.json\\.new|cluster\\.lock"
               + "|program(\\.new)?|tls");
 
-  private final Path path;
-
-  private ClusterDirectory(Path path) {
-    this.path = path.toAbsolutePath().normalize();
+  public ClusterDirectory {
+    path = path.toAbsolutePath().normalize();
   }
 
   public static ClusterDirectory of(Path path) {
@@ -95,10 +93,6 @@ public final class ClusterDirectory {
       throw e.getCause();
     }
     return found;
-  }
-
-  public Path path() {
-    return path;
   }
 
   public Path data(String node) {
@@ -196,7 +190,9 @@ public final class ClusterDirectory {
     boolean missing = Files.notExists(path);
     try {
       PrivateFiles.createDirectory(path);
-      if (!Files.exists(path.resolve(DESCRIPTION)) && !isUnused()) {
+      // The first write of `cluster.json` may have been interrupted.
+      if (!Files.exists(path.resolve(DESCRIPTION))
+          && !list(path).stream().allMatch(file -> file.endsWith(DESCRIPTION + NEW))) {
         throw ClusterException.local(
             path + " contains files that do not belong to a cluster",
             "choose another directory with --data");
@@ -250,10 +246,10 @@ public final class ClusterDirectory {
       return false;
     }
     try {
-      String there = Files.readString(original.resolve(DESCRIPTION));
+      String originalText = Files.readString(original.resolve(DESCRIPTION));
       return !Files.isSameFile(original, path)
           && !Collections.disjoint(
-              ClusterJson.read(there, original).processes(), saved.processes());
+              ClusterJson.read(originalText, original).processes(), saved.processes());
     } catch (IOException | IllegalArgumentException e) {
       return false;
     }
@@ -330,8 +326,7 @@ public final class ClusterDirectory {
     try (FileChannel file =
             FileChannel.open(
                 path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = file.lock()) {
-      assert lock.isValid() : "lock() returns when it is held";
+        FileLock _ = file.lock()) {
       ClusterDescription changed = change.apply(read().orElse(missing));
       write(changed);
       return changed;
@@ -342,7 +337,7 @@ public final class ClusterDirectory {
     }
   }
 
-  /// The ids of the nodes with data here.
+  /// The ids of the nodes with data in this directory.
   List<String> ids() throws ClusterException {
     try {
       List<String> ids = new ArrayList<>();
@@ -383,7 +378,7 @@ public final class ClusterDirectory {
   private void delete(Predicate<String> chosen) throws ClusterException {
     clear(chosen);
     try {
-      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && isEmpty()) {
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && list(path).isEmpty()) {
         Files.deleteIfExists(path);
       }
     } catch (IOException e) {
@@ -431,14 +426,5 @@ public final class ClusterDirectory {
     } catch (NoSuchFileException e) {
       return List.of();
     }
-  }
-
-  /// Whether the directory has no files, except from an interrupted first write of `cluster.json`.
-  private boolean isUnused() throws IOException {
-    return list(path).stream().allMatch(file -> file.endsWith(DESCRIPTION + NEW));
-  }
-
-  private boolean isEmpty() throws IOException {
-    return list(path).isEmpty();
   }
 }

@@ -42,10 +42,6 @@ public final class ClusterJson {
   private ClusterJson() {}
 
   public static JsonObject toJson(ClusterDescription cluster) {
-    JsonArray nodes = new JsonArray();
-    for (NodeDescription node : cluster.nodes()) {
-      nodes.add(toJson(node));
-    }
     JsonObject json = new JsonObject();
     json.put("name", cluster.name());
     json.put("cluster", cluster.cluster());
@@ -62,7 +58,7 @@ public final class ClusterJson {
     if (cluster.changed()) {
       json.put("founders", cluster.founders());
     }
-    json.put("nodes", nodes);
+    json.put("nodes", new JsonArray(cluster.nodes().stream().map(ClusterJson::toJson).toList()));
     return json;
   }
 

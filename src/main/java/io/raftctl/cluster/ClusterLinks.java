@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
@@ -163,17 +162,14 @@ public final class ClusterLinks {
 
   /// The number of messages that the nodes have dropped because of a cut link.
   public long dropped() {
-    List<Callable<Long>> questions = new ArrayList<>();
-    for (Node node : nodes.get()) {
-      questions.add(
-          () -> {
-            if (node.state() == NodeProcess.State.RUNNING) {
-              probe.droppedByFault(node.address).ifPresent(count -> dropped.put(node.id, count));
-            }
-            return dropped.getOrDefault(node.id, 0L);
-          });
+    return Parallel.map(nodes.get(), this::dropped).stream().mapToLong(Long::longValue).sum();
+  }
+
+  private long dropped(Node node) {
+    if (node.state() == NodeProcess.State.RUNNING) {
+      probe.droppedByFault(node.address).ifPresent(count -> dropped.put(node.id, count));
     }
-    return Parallel.run(questions).stream().mapToLong(Long::longValue).sum();
+    return dropped.getOrDefault(node.id, 0L);
   }
 
   /// The changes that belong together. The first failure ends them.

@@ -3,7 +3,6 @@ package io.raftctl.cluster;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.NewNodeId;
-import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -24,15 +23,18 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterMembers {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration OBSERVE_TIMEOUT = Duration.ofSeconds(2);
+  private static final String NEXT_ID_HINT = "run add-node without an id, which takes the next one";
 
   private final LocalCluster cluster;
   private final ListedNodes listed;
+  private final ClusterDirectory directory;
   private final ReentrantLock lock = new ReentrantLock(); // Held during a change.
 
-  ClusterMembers(LocalCluster cluster) {
+  ClusterMembers(LocalCluster cluster, ClusterDirectory directory) {
     this.cluster = cluster;
     this.listed = cluster.listed();
+    this.directory = directory;
   }
 
   /// Adds a node, and returns once it votes. After a failure the cluster is as before. If it is
@@ -81,7 +83,7 @@ public final class ClusterMembers {
                   now.nodes(),
                   port ->
                       Ports.reserved(port, clusters, now.directory()) || isOfMember(port, members));
-          return NodeDescription.in(ClusterDirectory.of(now.directory()), id, block, place);
+          return NodeDescription.in(directory, id, block, place);
         });
   }
 
@@ -101,11 +103,17 @@ public final class ClusterMembers {
     }
   }
 
+  /// Waits for a leader, and returns the members; null if there is no leader in time.
+  private @Nullable Members awaitMembers(Duration usual) throws ClusterException {
+    Duration timeout = cluster.description().stretched(usual);
+    return cluster.await(it -> it.leader().isPresent(), timeout).leader().isPresent()
+        ? cluster.known()
+        : null;
+  }
+
   private Members requireMembers() throws ClusterException {
-    Observation view =
-        cluster.await(it -> it.leader().isPresent(), cluster.description().stretched(LOOK_TIMEOUT));
-    Members members = cluster.known();
-    if (view.leader().isEmpty() || members == null) {
+    Members members = awaitMembers(OBSERVE_TIMEOUT);
+    if (members == null) {
       throw ClusterException.unavailable(
           "there is no leader, which a change of the members needs", "try: wait leader");
     }
@@ -124,7 +132,7 @@ public final class ClusterMembers {
                 cluster.ids(),
                 members.members().stream().map(Members.Member::id).toList(),
                 members.removed(),
-                ClusterDirectory.of(cluster.description().directory()).ids())
+                directory.ids())
             .flatMap(List::stream));
   }
 
@@ -132,18 +140,16 @@ public final class ClusterMembers {
     if (members.member(id).isPresent()) {
       throw ClusterException.negative(
           "node " + id + " is already a member, started outside of this local cluster",
-          "run add-node without an id, which takes the next one");
+          NEXT_ID_HINT);
     }
     if (members.removed().contains(id)) {
       throw ClusterException.denied(
-          "node " + id + " was removed, and its id cannot be used again",
-          "run add-node without an id, which takes the next one");
+          "node " + id + " was removed, and its id cannot be used again", NEXT_ID_HINT);
     }
-    ClusterDirectory directory = ClusterDirectory.of(cluster.description().directory());
     if (Files.exists(directory.data(id))) {
       throw ClusterException.local(
           directory.data(id) + " already exists, and a new node needs a new directory",
-          "run add-node without an id, which takes the next one");
+          NEXT_ID_HINT);
     }
     return id;
   }
@@ -167,11 +173,8 @@ public final class ClusterMembers {
 
   private boolean votes(NodeProcess node) throws ClusterException {
     node.requireRunning();
-    Observation view = cluster.observe();
-    Members members = cluster.known();
-    return view.leader().isPresent()
-        && members != null
-        && members.member(node.id()).filter(Members.Member::votes).isPresent();
+    Members members = awaitMembers(Duration.ZERO);
+    return members != null && members.member(node.id()).filter(Members.Member::votes).isPresent();
   }
 
   /// Removes a node whose addition failed.
@@ -184,8 +187,9 @@ public final class ClusterMembers {
     try {
       cluster.kill(newNode);
       if (removeIfMember(newNode.id())) {
-        listed.change(description -> description.without(newNode.id()).withFounders(founders));
-        ClusterDirectory.of(cluster.description().directory()).forget(newNode.id());
+        listed.change(
+            description -> description.without(List.of(newNode.id())).withFounders(founders));
+        directory.forget(newNode.id());
         dropRemovedLocked(Duration.ZERO); // It may have been a member for a moment.
         return failure.problem().code() == ErrorCode.INDETERMINATE
             ? ClusterException.unavailable(
@@ -265,10 +269,8 @@ public final class ClusterMembers {
   }
 
   private void dropRemovedLocked(Duration timeout) throws ClusterException {
-    Observation view =
-        cluster.await(it -> it.leader().isPresent(), cluster.description().stretched(timeout));
-    Members members = cluster.known();
-    if (members == null || view.leader().isEmpty()) {
+    Members members = awaitMembers(timeout);
+    if (members == null) {
       return;
     }
     Set<String> ids = new TreeSet<>();
@@ -289,7 +291,7 @@ public final class ClusterMembers {
   private boolean isCommitted(List<NodeProcess> removed) {
     List<String> ids = removed.stream().map(NodeProcess::id).toList();
     try {
-      cluster.client(LOOK_TIMEOUT).changeMembers(new Members.Change(List.of(), List.of(), ids));
+      cluster.client(OBSERVE_TIMEOUT).changeMembers(new Members.Change(List.of(), List.of(), ids));
       return true;
     } catch (ClusterException e) {
       return false;
@@ -300,14 +302,8 @@ public final class ClusterMembers {
     for (NodeProcess node : leaving) {
       node.stop();
     }
-    listed.change(
-        description -> {
-          ClusterDescription now = description.withFounders();
-          for (NodeProcess node : leaving) {
-            now = now.without(node.id());
-          }
-          return now;
-        });
+    List<String> ids = leaving.stream().map(NodeProcess::id).toList();
+    listed.change(description -> description.withFounders().without(ids));
   }
 
   /// Replaces a removed member by a new node with the same ports. Returns once the new node serves;
@@ -319,7 +315,6 @@ public final class ClusterMembers {
     try {
       stopAndUnlist(List.of(removed));
       NodeDescription seen = removed.description();
-      ClusterDirectory directory = ClusterDirectory.of(cluster.description().directory());
       NodeDescription place =
           new NodeDescription(
               id, seen.address(), seen.http(), null, directory.data(id), directory.log(id));

@@ -68,8 +68,7 @@ public final class ClusterRegistry {
       try (FileChannel file =
               FileChannel.open(
                   folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-          FileLock lock = file.lock()) {
-        assert lock.isValid() : "lock() returns when it is held";
+          FileLock _ = file.lock()) {
         return work.run();
       }
     } catch (IOException e) {
@@ -138,13 +137,13 @@ public final class ClusterRegistry {
       ClusterDirectory.of(directory).read().ifPresent(found::add);
     }
     if (found.isEmpty()) {
-      RunningCluster.all().stream()
-          .filter(
-              it ->
-                  it.startedIn().equals(directory)
-                      || (it.registry().equals(folder)
-                          && it.description().name().equals(nameOrDirectory)))
-          .forEach(it -> found.add(it.description()));
+      for (RunningCluster running : RunningCluster.all()) {
+        boolean isNamed = running.description().name().equals(nameOrDirectory);
+        if (running.startedIn().equals(directory)
+            || (isNamed && running.registry().equals(folder))) {
+          found.add(running.description());
+        }
+      }
     }
     for (ClusterDescription cluster : found) {
       remember(cluster);

@@ -158,7 +158,7 @@ final class ClusterStart {
       throws ClusterException {
     ClusterDescription description = first;
     for (int attempt = 1; ; attempt++) {
-      LocalCluster cluster = LocalCluster.supervised(description, registry, program);
+      LocalCluster cluster = new LocalCluster(description, registry, program, true);
       try {
         cluster.startAll();
         return cluster;

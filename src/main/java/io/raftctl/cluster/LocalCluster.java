@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -53,7 +52,8 @@ public final class LocalCluster implements AutoCloseable {
   private final Object launching = new Object(); // Held during the start of a process.
   private volatile boolean ending; // Set under `launching`, so that no node starts afterwards.
 
-  private LocalCluster(
+  /// @param supervising whether this process is about to start the nodes; otherwise it attaches
+  LocalCluster(
       ClusterDescription description,
       ClusterRegistry registry,
       NodeProgram program,
@@ -64,7 +64,7 @@ public final class LocalCluster implements AutoCloseable {
     this.supervising = supervising;
     boolean detached = description.detached();
     this.listed = new ListedNodes(description, registry, node -> process(node, detached));
-    this.members = new ClusterMembers(this);
+    this.members = new ClusterMembers(this, directory);
   }
 
   private NodeProcess process(NodeDescription node, boolean detached) {
@@ -104,12 +104,6 @@ public final class LocalCluster implements AutoCloseable {
       ClusterPlan plan, ClusterRegistry registry, NodeProgram program, Preparation preparation)
       throws ClusterException {
     return new ClusterStart(plan, registry, program, preparation).run();
-  }
-
-  /// A cluster whose directory is reserved, and whose nodes do not run yet.
-  static LocalCluster supervised(
-      ClusterDescription description, ClusterRegistry registry, NodeProgram program) {
-    return new LocalCluster(description, registry, program, true);
   }
 
   /// Attaches to a detached cluster.
@@ -179,7 +173,7 @@ public final class LocalCluster implements AutoCloseable {
         .toList();
   }
 
-  /// Calls `listener` for each process that ends without a request from here.
+  /// Calls `listener` for each process that ends without a request from this session.
   public void onUnexpectedEndOfNode(BiConsumer<NodeProcess, OptionalInt> listener) {
     endListener = listener;
   }
@@ -331,11 +325,7 @@ public final class LocalCluster implements AutoCloseable {
       return;
     }
     listed.catchUp();
-    List<Callable<Boolean>> ends = new ArrayList<>();
-    for (NodeProcess node : nodes()) {
-      ends.add(node::stop);
-    }
-    Parallel.run(ends);
+    Parallel.map(nodes(), NodeProcess::stop);
     noteStopped();
     if (description().ephemeral()) {
       discard();
@@ -439,7 +429,7 @@ public final class LocalCluster implements AutoCloseable {
       if (node.expelled()) {
         members.dropRemoved(LEADER_TIMEOUT);
       } else if (code.isEmpty()) {
-        // Another process started the node, so the reason of its end is unknown here.
+        // Another process started the node, so the reason of its end is unknown.
         members.dropRemoved(MEMBERS_TIMEOUT);
       }
       endListener.accept(node, code);

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One node of a local cluster, and its process if it runs.
@@ -39,13 +40,13 @@ public final class NodeProcess {
 
   /// Runs a command in a session of its own, so that no signal to the process group of its parent
   /// reaches it. `timeout` and a closed terminal send such signals. macOS has no `setsid`.
-  static final String OWN_SESSION_SHELL =
+  private static final String OWN_SESSION_SHELL =
       "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
 
   // Without a session of their own, the nodes share the terminal of their parent, but must ignore
   // Ctrl-C and Ctrl-Z.
-  private static final String ATTACHED_SHELL = "trap '' INT TSTP; " + OWN_SESSION_SHELL;
-  private static final String DETACHED_SHELL = "trap '' INT TSTP HUP; " + OWN_SESSION_SHELL;
+  private static final String ATTACHED_TRAP = "trap '' INT TSTP; ";
+  private static final String DETACHED_TRAP = "trap '' INT TSTP HUP; ";
 
   /// The settings of `raftctl node` that the user may have set for another node. Nodes of a local
   /// cluster get theirs by their command lines only. Other settings, such as
@@ -108,6 +109,14 @@ public final class NodeProcess {
       this.identity = identity;
       this.exit = exit;
     }
+
+    void releaseGuard() {
+      PauseGuard known = guard;
+      guard = null;
+      if (known != null) {
+        known.release();
+      }
+    }
   }
 
   private final NodeDescription node;
@@ -119,8 +128,8 @@ public final class NodeProcess {
   private volatile long logStart;
   private volatile boolean logNamed;
 
-  /// @param onUnexpectedEnd called if the process ends without a request from here, with its exit
-  ///   code if that is known
+  /// @param onUnexpectedEnd called if the process ends without a request from this session, with
+  ///   its exit code if that is known
   NodeProcess(
       NodeDescription node,
       ClusterDirectory directory,
@@ -141,7 +150,6 @@ public final class NodeProcess {
 
   /// Injects faults into the node's disk and clock.
   public MachineFaultsClient machine() {
-    NodeDescription node = description();
     return new MachineFaultsClient(node.id(), node.http());
   }
 
@@ -161,6 +169,12 @@ public final class NodeProcess {
   private String logHint() {
     logNamed = true;
     return "its log is " + log();
+  }
+
+  /// The process, or null if it has ended or never started.
+  private @Nullable Running alive() {
+    Running now = running;
+    return now == null || now.exit.isDone() ? null : now;
   }
 
   public State state() {
@@ -187,22 +201,19 @@ public final class NodeProcess {
   }
 
   public NodeDescription description() {
-    Running now = running;
-    return node.withProcess(now == null || now.exit.isDone() ? null : now.identity);
+    Running now = alive();
+    return node.withProcess(now == null ? null : now.identity);
   }
 
   /// Starts the process; `awaitReady` waits until it serves.
   synchronized void start(ClusterDescription cluster) throws ClusterException {
     assert state() == State.DOWN : "one process a node";
-    List<String> words = new ArrayList<>(List.of("/bin/sh", "-c"));
-    words.add(detached ? DETACHED_SHELL : ATTACHED_SHELL);
-    words.add("sh");
-    words.addAll(command.in(cluster));
+    List<String> words = command.in(cluster);
     try {
       Files.deleteIfExists(directory.readyFile(id()));
       logStart = Files.exists(node.log()) ? Files.size(node.log()) : 0;
       ProcessBuilder builder =
-          new ProcessBuilder(words)
+          inOwnSession(detached ? DETACHED_TRAP : ATTACHED_TRAP, words)
               .directory(directory.path().toFile())
               .redirectInput(detached ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
               .redirectErrorStream(true)
@@ -219,6 +230,12 @@ public final class NodeProcess {
     }
   }
 
+  /// @param before commands of the shell that run first
+  static ProcessBuilder inOwnSession(String before, List<String> command) {
+    Stream<String> shell = Stream.of("/bin/sh", "-c", before + OWN_SESSION_SHELL, "sh");
+    return new ProcessBuilder(Stream.concat(shell, command.stream()).toList());
+  }
+
   /// Removes the settings of another node. Other settings count unless the command line has them.
   static void replaceSettings(Map<String, String> environment) {
     environment.keySet().removeAll(SETTINGS);
@@ -228,8 +245,8 @@ public final class NodeProcess {
   /// Waits until the node serves. If the process ends before, the error quotes its last output.
   void awaitReady(long deadlineNanos) throws ClusterException {
     while (!Files.exists(directory.readyFile(id()))) {
-      Running now = running;
-      if (now == null || now.exit.isDone()) {
+      Running now = alive();
+      if (now == null) {
         throw ClusterException.local(
             "node " + id() + " failed to start: " + lastOutput(), logHint());
       }
@@ -270,8 +287,8 @@ public final class NodeProcess {
 
   /// From now on, an end of the process is reported again.
   public void reportEnd() {
-    Running now = running;
-    if (now != null && !now.exit.isDone()) {
+    Running now = alive();
+    if (now != null) {
       now.endExpected = false;
     }
   }
@@ -289,14 +306,14 @@ public final class NodeProcess {
     if (state() != State.RUNNING || now == null) {
       return false;
     }
-    release(now); // Somebody else may have ended an earlier pause.
+    now.releaseGuard(); // Somebody else may have ended an earlier pause.
     // A frozen process cannot detect the end of its parent, so a guard does.
     now.guard = detached ? null : PauseGuard.of(now.identity);
     now.paused = Signal.STOP.sendTo(now.identity);
     // The process sends nothing once the signal has taken effect.
     var _ = Polling.untilOrFail(KILL_TIMEOUT, () -> state(now) != State.RUNNING);
     if (now.exit.isDone()) {
-      release(now); // The process has ended in the meantime, and its pid may be reused.
+      now.releaseGuard(); // The process has ended in the meantime, and its pid may be reused.
     }
     return now.paused;
   }
@@ -327,8 +344,8 @@ public final class NodeProcess {
 
   /// Sends a request now, or at the end of a pause. A node that is down gets none.
   void request(Request request) throws ClusterException {
-    Running now = running;
-    if (now == null || now.exit.isDone()) {
+    Running now = alive();
+    if (now == null) {
       return;
     }
     synchronized (now.delayed) {
@@ -380,14 +397,14 @@ public final class NodeProcess {
     }
     boolean sent = Signal.CONT.sendTo(now.identity);
     now.paused = false;
-    release(now);
+    now.releaseGuard();
     sendDelayed();
     return sent;
   }
 
   private boolean end(Signal signal, Duration timeout) throws ClusterException {
-    Running now = running;
-    if (now == null || now.exit.isDone()) {
+    Running now = alive();
+    if (now == null) {
       return false;
     }
     now.endExpected = true;
@@ -407,9 +424,8 @@ public final class NodeProcess {
   ///
   /// @param listed the process in `cluster.json`, which this object may already use
   void takeOver(@Nullable ProcessIdentity listed) {
-    Running now = running;
-    if (listed == null
-        || (now != null && !now.exit.isDone() && now.identity.pid() == listed.pid())) {
+    Running now = alive();
+    if (listed == null || (now != null && now.identity.pid() == listed.pid())) {
       return;
     }
     Optional<ProcessHandle> process = listed.running();
@@ -424,19 +440,11 @@ public final class NodeProcess {
     var _ =
         started.exit.thenAccept(
             code -> {
-              release(started);
+              started.releaseGuard();
               if (!started.endExpected) {
                 onUnexpectedEnd.accept(this, code);
               }
             });
-  }
-
-  private static void release(Running process) {
-    PauseGuard guard = process.guard;
-    process.guard = null;
-    if (guard != null) {
-      guard.release();
-    }
   }
 
   /// Returns false after the timeout. An interrupt does not end the wait, because the next step may

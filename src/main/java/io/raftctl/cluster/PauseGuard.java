@@ -3,6 +3,7 @@ package io.raftctl.cluster;
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /// Kills a paused process if this process is killed, because a paused process cannot detect the end
 /// of its standard input.
@@ -10,29 +11,15 @@ import java.io.OutputStream;
 /// The guard is a small shell that reads from a pipe of this process. A line ends the guard. The
 /// end of the pipe without a line means that this process is gone. A signal that ends this process
 /// and others, such as its process group, must not end the guard, too.
-final class PauseGuard {
+record PauseGuard(Process shell) {
   private static final String SCRIPT =
       "trap '' HUP INT TERM TSTP; read -r line || kill -KILL \"$1\"";
 
-  private final Process shell;
-
-  private PauseGuard(Process shell) {
-    this.shell = shell;
-  }
-
   static PauseGuard of(ProcessIdentity process) throws ClusterException {
+    List<String> command = List.of("/bin/sh", "-c", SCRIPT, "sh", Long.toString(process.pid()));
     try {
       return new PauseGuard(
-          new ProcessBuilder(
-                  "/bin/sh",
-                  "-c",
-                  NodeProcess.OWN_SESSION_SHELL,
-                  "sh",
-                  "/bin/sh",
-                  "-c",
-                  SCRIPT,
-                  "sh",
-                  Long.toString(process.pid()))
+          NodeProcess.inOwnSession("", command)
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start());

@@ -1,12 +1,13 @@
 package io.raftctl.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,30 +44,26 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
 
   /// All clusters whose processes this user may inspect.
   static List<RunningCluster> all() {
-    Map<String, List<FoundNode>> nodes = new TreeMap<>();
-    ProcessHandle.allProcesses()
-        .flatMap(process -> node(process).stream())
-        .forEach(
-            node ->
-                nodes
-                    .computeIfAbsent(
-                        node.cluster() + " " + node.startedIn(), _ -> new ArrayList<>())
-                    .add(node));
-    List<RunningCluster> clusters = new ArrayList<>();
-    for (List<FoundNode> together : nodes.values()) {
-      FoundNode any = together.getFirst();
-      Map<String, String> environment = new HashMap<>();
-      for (String variable : strings(any.process().resolve("environ"))) {
-        int end = variable.indexOf('=');
-        environment.put(variable.substring(0, Math.max(end, 0)), variable.substring(end + 1));
-      }
-      clusters.add(
-          new RunningCluster(
-              description(together, environment),
-              any.startedIn(),
-              ClusterRegistry.folder(environment)));
+    Map<String, List<FoundNode>> nodes =
+        ProcessHandle.allProcesses()
+            .flatMap(process -> node(process).stream())
+            .collect(groupingBy(it -> it.cluster() + " " + it.startedIn(), TreeMap::new, toList()));
+    return nodes.values().stream().map(RunningCluster::of).toList();
+  }
+
+  private static RunningCluster of(List<FoundNode> nodes) {
+    FoundNode any = nodes.getFirst();
+    Map<String, String> environment = new HashMap<>();
+    for (String variable : strings(any.process().resolve("environ"))) {
+      int end = variable.indexOf('=');
+      environment.put(variable.substring(0, Math.max(end, 0)), variable.substring(end + 1));
     }
-    return clusters;
+    String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
+    ClusterDescription description =
+        read(any.startedIn(), any.cluster())
+            .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
+            .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
+    return new RunningCluster(description, any.startedIn(), ClusterRegistry.folder(environment));
   }
 
   /// The clusters whose nodes were started in this directory.
@@ -116,41 +113,29 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
         || !options.containsKey("--ready-file")) {
       return Optional.empty(); // This is another program, or a node outside of local clusters.
     }
-    return Optional.of(
-        new FoundNode(
-            cluster,
-            directory,
-            place,
-            !words.contains("--exit-with-stdin"),
-            new NodeDescription(
-                id,
-                options.getOrDefault("--listen", ""),
-                options.getOrDefault("--http", ""),
-                ProcessIdentity.of(process),
-                data,
-                ClusterDirectory.of(directory).log(id))));
+    String address = options.getOrDefault("--listen", "");
+    String http = options.getOrDefault("--http", "");
+    Path log = ClusterDirectory.of(directory).log(id);
+    NodeDescription node =
+        new NodeDescription(id, address, http, ProcessIdentity.of(process), data, log);
+    boolean detached = !words.contains("--exit-with-stdin");
+    return Optional.of(new FoundNode(cluster, directory, place, detached, node));
   }
 
-  private static ClusterDescription description(
-      List<FoundNode> nodes, Map<String, String> environment) {
+  /// Describes a cluster whose `cluster.json` is lost.
+  private static ClusterDescription describe(List<FoundNode> nodes, String name) {
     FoundNode any = nodes.getFirst();
-    return read(any.startedIn(), any.cluster())
-        .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
-        .orElseGet(
-            () -> {
-              String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
-              return new ClusterDescription(
-                  environment.getOrDefault(NAME_VARIABLE, firstName),
-                  any.cluster(),
-                  any.startedIn(),
-                  null,
-                  any.detached(),
-                  false,
-                  1,
-                  NodeTimes.UNKNOWN,
-                  "",
-                  nodes.stream().map(FoundNode::description).toList());
-            });
+    return new ClusterDescription(
+        name,
+        any.cluster(),
+        any.startedIn(),
+        null,
+        any.detached(),
+        false,
+        1,
+        NodeTimes.UNKNOWN,
+        "",
+        nodes.stream().map(FoundNode::description).toList());
   }
 
   private static Optional<ClusterDescription> read(Path directory, String cluster) {

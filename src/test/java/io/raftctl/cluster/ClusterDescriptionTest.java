@@ -46,7 +46,8 @@ class ClusterDescriptionTest {
 
   @Test
   void firstMembersKeepTheFirstConfiguration() {
-    ClusterDescription changed = cluster("", 1, 2, 3).withFounders().with(node(4)).without("1");
+    ClusterDescription changed =
+        cluster("", 1, 2, 3).withFounders().with(node(4)).without(List.of("1"));
     assertThat(changed.founders()).isEqualTo(FOUNDERS);
     assertThat(changed.peerOptions("2")).containsExactly("--peers", FOUNDERS);
     assertThat(changed.withFounders().founders()).isEqualTo(FOUNDERS);

@@ -10,7 +10,6 @@ import io.raftctl.cluster.observed.Parallel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,16 +87,16 @@ class ClusterDirectoryTest {
   @Test
   void twoProcessesCanDeleteTheSameCluster() throws Exception {
     ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
-    Callable<Boolean> deletion =
-        () -> {
-          directory.delete();
+    Parallel.Task<ClusterDirectory, Boolean> deletion =
+        it -> {
+          it.delete();
           return true;
         };
     for (int attempt = 0; attempt < 20; attempt++) {
       for (int i = 0; i < 100; i++) {
         Files.createDirectories(directory.data("1").resolve(i + "/log"));
       }
-      assertThat(Parallel.run(List.of(deletion, deletion))).containsExactly(true, true);
+      assertThat(Parallel.map(List.of(directory, directory), deletion)).containsExactly(true, true);
       assertThat(directory.path()).doesNotExist();
     }
   }

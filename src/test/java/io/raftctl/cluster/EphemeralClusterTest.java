@@ -36,7 +36,7 @@ class EphemeralClusterTest {
     boolean _ = plan.directory().prepare();
     ClusterDescription claimed = new ClusterClaim(plan, registry).take(-1);
     ShellNode failing = new ShellNode("echo reason; exit 6");
-    LocalCluster cluster = LocalCluster.supervised(claimed, registry, failing);
+    LocalCluster cluster = new LocalCluster(claimed, registry, failing, true);
     assertThatExceptionOfType(ClusterException.class).isThrownBy(cluster::startAll);
 
     cluster.abandon();

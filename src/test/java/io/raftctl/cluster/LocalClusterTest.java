@@ -338,7 +338,8 @@ class LocalClusterTest {
   /// Replaces node 1 by node 5 in the description of a stopped cluster, and returns the new one.
   private ClusterDescription change(ClusterDescription stopped) throws Exception {
     NodeDescription fifth = NodeDescription.in(at("demo"), "5", base(stopped), 4);
-    return at("demo").update(book -> book.withFounders().without("1").with(fifth), stopped);
+    return at("demo")
+        .update(book -> book.withFounders().without(List.of("1")).with(fifth), stopped);
   }
 
   private static Ports base(ClusterDescription cluster) {
@@ -442,7 +443,7 @@ class LocalClusterTest {
     one.start(one.node("1").orElseThrow());
     two.observe();
     assertThat(two.running()).containsExactly("1", "2", "3");
-    one.listed().change(book -> book.without("3"));
+    one.listed().change(book -> book.without(List.of("3")));
     two.observe();
     assertThat(two.ids()).containsExactly("1", "2");
     third.stop();

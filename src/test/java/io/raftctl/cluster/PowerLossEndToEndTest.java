@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -207,16 +206,9 @@ class PowerLossEndToEndTest {
     for (NodeProcess victim : victims) {
       disks.get(victim.id()).restore();
     }
-    Parallel.run(victims.stream().map(this::startOf).toList());
+    Parallel.map(victims, cluster::start);
     awaitAcknowledged(50, "after cut " + cut);
     requireAcknowledged(cut);
-  }
-
-  private Callable<Boolean> startOf(NodeProcess node) {
-    return () -> {
-      cluster.start(node);
-      return true;
-    };
   }
 
   /// A node that writes ends by itself and reports the disk error. A node without writes is killed:

@@ -4,7 +4,6 @@ import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.client.NodeClient;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,9 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// Observes the nodes of a cluster, and learns its members from them.
@@ -23,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Members that this machine did not start are observed, too, because their votes count. Any thread
 /// may call.
 public final class ClusterWatch {
+  /// The members until a node has reported them. A report counts only if it has a voter.
+  private static final Members UNKNOWN = new Members("", List.of(), List.of());
+
   private final NodeProbe probe;
-  private volatile @Nullable Members members;
+  private volatile Members members = UNKNOWN;
 
   /// @param address the address at which the node was asked
   private record AddressedReport(String address, NodeReport report) {}
@@ -41,58 +41,39 @@ public final class ClusterWatch {
   public Observation look(SortedMap<String, String> running, Collection<String> all) {
     Map<String, NodeProbe> probes = new LinkedHashMap<>(); // By address.
     running.values().forEach(address -> probes.put(address, probe));
-    elsewhere(all).forEach(address -> probes.putIfAbsent(address, NodeProbe.FAR));
-    List<Callable<Optional<AddressedReport>>> questions = new ArrayList<>();
-    probes.forEach(
-        (address, asks) ->
-            questions.add(
-                () -> asks.status(address).map(report -> new AddressedReport(address, report))));
+    for (Members.Member member : members.members()) {
+      if (member.address() != null && !all.contains(member.id())) {
+        probes.putIfAbsent(member.address(), NodeProbe.FAR);
+      }
+    }
     List<AddressedReport> answers =
-        Parallel.run(questions).stream().flatMap(Optional::stream).toList();
+        Parallel.map(probes.entrySet(), it -> ask(it.getKey(), it.getValue())).stream()
+            .flatMap(Optional::stream)
+            .toList();
     answers.stream()
         .max(Comparator.comparing(AddressedReport::report, NodeReport.NEWEST_LOG_LAST))
         .map(AddressedReport::address)
         .flatMap(address -> probes.getOrDefault(address, probe).ask(address, NodeClient::members))
         .filter(latest -> latest.members().stream().anyMatch(Members.Member::votes))
         .ifPresent(latest -> members = latest);
-    List<String> removed = removed();
+    Members known = members;
     List<NodeReport> reports =
         answers.stream()
             .map(AddressedReport::report)
-            .filter(it -> !removed.contains(it.id()))
+            .filter(it -> !known.removed().contains(it.id()))
             .toList();
-    return new Observation(voters(all), reports);
+    List<String> voters =
+        known.members().stream().filter(Members.Member::votes).map(Members.Member::id).toList();
+    return new Observation(new TreeSet<>(voters.isEmpty() ? all : voters), reports);
+  }
+
+  private static Optional<AddressedReport> ask(String address, NodeProbe probe) {
+    return probe.status(address).map(report -> new AddressedReport(address, report));
   }
 
   /// The members by the last observation; null if no node has ever answered.
   public @Nullable Members members() {
-    return members;
-  }
-
-  private List<String> removed() {
     Members known = members;
-    return known == null ? List.of() : known.removed();
-  }
-
-  /// The addresses of members that are not among `ours`.
-  private List<String> elsewhere(Collection<String> ours) {
-    Members known = members;
-    List<String> addresses = new ArrayList<>();
-    for (Members.Member member : known == null ? List.<Members.Member>of() : known.members()) {
-      if (member.address() != null && !ours.contains(member.id())) {
-        addresses.add(member.address());
-      }
-    }
-    return addresses;
-  }
-
-  private SortedSet<String> voters(Collection<String> all) {
-    Members known = members;
-    if (known == null) {
-      return new TreeSet<>(all);
-    }
-    SortedSet<String> voters = new TreeSet<>();
-    known.members().stream().filter(Members.Member::votes).forEach(it -> voters.add(it.id()));
-    return voters;
+    return known.equals(UNKNOWN) ? null : known;
   }
 }

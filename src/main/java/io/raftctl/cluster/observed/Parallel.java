@@ -1,8 +1,9 @@
 package io.raftctl.cluster.observed;
 
+import io.raftctl.client.ClusterException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -10,18 +11,25 @@ import java.util.concurrent.Future;
 
 /// Runs blocking tasks at the same time.
 public final class Parallel {
+  /// The work for one item.
+  public interface Task<I, R> {
+    R run(I item) throws ClusterException;
+  }
+
   private Parallel() {}
 
-  /// The results in the order of the tasks. If this thread is interrupted, some are missing.
+  /// The results in the order of the items. If this thread is interrupted, some are missing.
   ///
   /// @throws IllegalStateException if a task fails; tasks handle the errors that can happen in
   ///   normal operation
-  public static <T> List<T> run(List<Callable<T>> tasks) {
+  public static <I, R> List<R> map(Collection<I> items, Task<I, R> task) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<T> results = new ArrayList<>();
-      for (Future<T> task : tasks.stream().map(threads::submit).toList()) {
+      List<Future<R>> running =
+          items.stream().map(it -> threads.submit(() -> task.run(it))).toList();
+      List<R> results = new ArrayList<>();
+      for (Future<R> result : running) {
         try {
-          results.add(task.get());
+          results.add(result.get());
         } catch (ExecutionException e) {
           throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
