@@ -1,21 +1,13 @@
 package io.raftctl.repl;
 
+import io.raftctl.cluster.ProcessStat;
 import io.raftctl.cluster.Signal;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;
 
 /// Forwards the signals of this process to a command that it runs.
 public final class PassedSignals {
-  /// The positions of two fields in `/proc/self/stat`, counted after the name of the program: the
-  /// process group, and the group that the terminal sends Ctrl-C to.
-  private static final int GROUP = 2;
-
-  private static final int GROUP_OF_TERMINAL = 5;
-
   private final CompletableFuture<Process> command = new CompletableFuture<>();
 
   /// Sets the command that gets the signals, including those that came before its start.
@@ -64,12 +56,7 @@ public final class PassedSignals {
   /// Whether a terminal sends Ctrl-C to this process. The command has got the same signal then, and
   /// must not get it twice. On systems without `/proc` this is assumed.
   private static boolean isInForeground() {
-    try {
-      String stat = Files.readString(Path.of("/proc/self/stat"));
-      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return fields[GROUP].equals(fields[GROUP_OF_TERMINAL]);
-    } catch (IOException e) {
-      return true;
-    }
+    long pid = ProcessHandle.current().pid();
+    return ProcessStat.of(pid).map(ProcessStat::isInForeground).orElse(true);
   }
 }

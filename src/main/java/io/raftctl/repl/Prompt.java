@@ -21,7 +21,6 @@ import org.jline.reader.impl.DefaultParser;
 import org.jline.reader.impl.LineReaderImpl;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
-import org.jspecify.annotations.Nullable;
 
 /// The interactive session: reads lines, runs them, and prints notices in between.
 ///
@@ -53,22 +52,23 @@ public final class Prompt {
   /// Returns when the user ends the session.
   public void run() throws IOException {
     JLINE.setLevel(Level.OFF);
-    Reading reading = new Reading();
-    try (Terminal terminal = terminal();
-        Monitor monitor = new Monitor(interpreter.cluster(), reading)) {
-      Thread commandThread = Thread.currentThread();
-      LineReaderImpl reader = reader(terminal, new Completion(interpreter, monitor));
+    try (Terminal terminal = terminal()) {
+      LineReaderImpl reader = reader(terminal);
       TypedLines lines = new TypedLines(reader);
+      Thread commandThread = Thread.currentThread();
       terminal.handle(
           Terminal.Signal.INT,
           signal -> {
             lines.dropPasted();
             commandThread.interrupt();
           });
-      reading.reader = reader;
-      monitor.start();
-      runLines(lines, reader, monitor);
-      reader.getHistory().save();
+      Monitor.Listener listener = (leader, notices) -> showChange(leader, notices, reader);
+      try (Monitor monitor = new Monitor(interpreter.cluster(), listener)) {
+        reader.setCompleter(new Completion(interpreter, monitor));
+        monitor.start();
+        runLines(lines, reader, monitor);
+        reader.getHistory().save();
+      }
     }
   }
 
@@ -107,28 +107,22 @@ public final class Prompt {
   }
 
   /// Prints notices while a line is being typed.
-  private final class Reading implements Monitor.Listener {
-    private volatile @Nullable LineReaderImpl reader;
-
-    @Override
-    public void onChange(String leader, List<String> notices) {
-      LineReaderImpl current = reader;
-      synchronized (Prompt.this) {
-        if (current == null || commandRuns) {
-          pending.addAll(notices);
-          return;
-        }
+  private void showChange(String leader, List<String> notices, LineReaderImpl reader) {
+    synchronized (this) {
+      if (commandRuns) {
+        pending.addAll(notices);
+        return;
       }
-      current.setPrompt(prompt(leader));
-      if (!notices.isEmpty()) {
-        current.printAbove(String.join("\n", notices));
-      } else if (current.isReading()) {
-        current.redisplay();
-      }
+    }
+    reader.setPrompt(prompt(leader));
+    if (!notices.isEmpty()) {
+      reader.printAbove(String.join("\n", notices));
+    } else if (reader.isReading()) {
+      reader.redisplay();
     }
   }
 
-  private LineReaderImpl reader(Terminal terminal, Completion completion) {
+  private LineReaderImpl reader(Terminal terminal) {
     // `CommandWords` splits the line. This parser only finds the word under the cursor.
     DefaultParser parser = new DefaultParser();
     parser.setEofOnUnclosedQuote(false);
@@ -138,7 +132,6 @@ public final class Prompt {
             .appName("raftctl")
             .terminal(terminal)
             .parser(parser)
-            .completer(completion)
             .variable(LineReader.HISTORY_SIZE, HISTORY_LINES)
             .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES)
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
