@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the forms of an EDN text, one after the other. It also reads the forms beyond EDN that
@@ -175,28 +174,20 @@ final class EdnReader {
   /// Reads a form that begins with `#`.
   private EdnForm dispatched(int depth, int begin) throws HistoryException {
     char second = at < text.length() ? text.charAt(at) : ' ';
-    switch (second) {
-      case '{' -> {
-        at++;
-        Set<EdnForm> members = new HashSet<>(until('}', depth, begin));
-        return new Members(members);
-      }
-      case '"' -> {
-        at++;
-        return new Atom(Kind.REGEX, "#\"" + regex(begin) + "\"");
-      }
-      case '^' -> {
-        at++;
-        return afterMetadata(depth);
-      }
-      case '(' -> {
-        return new Tagged("#", next(depth + 1));
-      }
-      case '\'', '=', '?' -> {
-        at++;
-        return new Tagged("#" + second, next(depth + 1));
-      }
-      default -> {}
+    if (skip('{')) {
+      return new Members(new HashSet<>(until('}', depth, begin)));
+    }
+    if (skip('"')) {
+      return new Atom(Kind.REGEX, "#\"" + regex(begin) + "\"");
+    }
+    if (skip('^')) {
+      return afterMetadata(depth);
+    }
+    if (second == '(') {
+      return new Tagged("#", next(depth + 1));
+    }
+    if (skip('\'') || skip('=') || skip('?')) {
+      return new Tagged("#" + second, next(depth + 1));
     }
     String tag = token();
     if (tag.startsWith("#")) {

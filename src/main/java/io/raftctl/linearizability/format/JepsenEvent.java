@@ -65,17 +65,15 @@ record JepsenEvent(
   /// Whether a process is a client, not the nemesis.
   ///
   /// @throws HistoryException if it is neither
-  static boolean isClient(@Nullable EdnForm process, int line) throws HistoryException {
-    if (process != null && process.is(Kind.INTEGER)) {
+  static boolean isClient(EdnForm process, int line) throws HistoryException {
+    if (process.is(Kind.INTEGER)) {
       return true;
     }
-    if (process != null && process.is(Kind.KEYWORD) && process.text().startsWith("nemesis")) {
+    if (process.is(Kind.KEYWORD) && process.text().startsWith("nemesis")) {
       return false;
     }
     throw new HistoryException(
-        line,
-        (process == null ? ":process is missing" : "unknown :process " + process)
-            + "; it must be a whole number or :nemesis");
+        line, "unknown :process " + process + "; it must be a whole number or :nemesis");
   }
 
   /// Whether the event's value counts. A `:fail` or `:info` may have an error as its value.

@@ -31,11 +31,8 @@ enum JepsenKeys {
     if (question != null && single != null) {
       throw new HistoryException(
           single.line(),
-          "the :value has no key, but line "
-              + question.line()
-              + " has "
-              + question.value()
-              + "; write [key value] everywhere, or nowhere");
+          "the :value has no key, but line %s has %s; write [key value] everywhere, or nowhere"
+              .formatted(question.line(), question.value()));
     }
     if (counting.isEmpty() || single != null) {
       return NONE;

@@ -211,9 +211,8 @@ final class JsonLines {
       case PUT, APPEND, ENQUEUE -> {
         if (out.equals(FALSE)) {
           throw line.error(
-              "the out of this "
-                  + function.word()
-                  + " is false; add \"ok\": false if it was refused, or omit out");
+              "the out of this %s is false; add \"ok\": false if it was refused, or omit out"
+                  .formatted(function.word()));
         }
         yield Value.ABSENT; // Such as the new length. It is not compared.
       }
@@ -221,10 +220,7 @@ final class JsonLines {
         boolean found = function == Function.CAS && out.equals(in.items().getFirst());
         if (!out.isAbsent() && !out.isNil() && !found && !DONE.contains(out.toString())) {
           throw line.error(
-              "the out of a "
-                  + function.word()
-                  + " must be \"OK\" or missing, not "
-                  + out
+              "the out of a %s must be \"OK\" or missing, not %s".formatted(function.word(), out)
                   + "; add \"ok\": false if it was refused");
         }
         yield Value.ABSENT;

@@ -47,11 +47,8 @@ final class Pairing {
       if (before != null) {
         throw new HistoryException(
             event.line(),
-            "process "
-                + event.client()
-                + " invokes a second operation before that of line "
-                + before.event.line()
-                + " has completed");
+            "process %s invokes a second operation before that of line %s has completed"
+                .formatted(event.client(), before.event.line()));
       }
       return;
     }
@@ -112,10 +109,8 @@ final class Pairing {
     if (value.isNil() || value.isAbsent()) {
       throw new HistoryException(
           line,
-          ":value is missing, but the invocation in line "
-              + invocation.event.line()
-              + " has "
-              + invoked);
+          ":value is missing, but the invocation in line %s has %s"
+              .formatted(invocation.event.line(), invoked));
     }
     if (value.items().size() == 2 && value.items().getLast().equals(invoked)) {
       throw JepsenValues.versioned(line, value);
