@@ -106,7 +106,7 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
     TreeSet<String> silent = new TreeSet<>(ids());
     for (NodeReport report : reports()) {
       silent.remove(report.id());
-      if (report.nodeRole() == Role.LEARNER) {
+      if (report.role() == Role.LEARNER) {
         voters.remove(report.id());
       }
     }

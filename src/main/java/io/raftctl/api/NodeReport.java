@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param blockedLinks the single directions that are cut at this node, each as `FROM>TO`
 public record NodeReport(
     String id,
-    Role nodeRole,
+    Role role,
     long term,
     @Nullable String leader,
     long commitIndex,
@@ -122,36 +122,6 @@ public record NodeReport(
         Details.NONE);
   }
 
-  /// The same, with the role as text.
-  public NodeReport(
-      String id,
-      String role,
-      long term,
-      @Nullable String leader,
-      long commitIndex,
-      long appliedIndex,
-      long lastIndex,
-      long lastTerm,
-      boolean blocked,
-      Set<String> blockedLinks) {
-    this(
-        id,
-        Role.of(role),
-        term,
-        leader,
-        commitIndex,
-        appliedIndex,
-        lastIndex,
-        lastTerm,
-        blocked,
-        blockedLinks);
-  }
-
-  /// The role as text.
-  public String role() {
-    return nodeRole.text();
-  }
-
   /// Whether the JSON is the status of a node.
   public static boolean isStatus(JsonObject json) {
     return json.has("id") && json.has("role");
@@ -179,7 +149,7 @@ public record NodeReport(
     json.put("cluster", details.cluster);
     json.put("id", id);
     json.put("address", details.address);
-    json.put("role", nodeRole.text());
+    json.put("role", role.text());
     json.put("term", term);
     json.put("commitIndex", commitIndex);
     json.put("appliedIndex", appliedIndex);
@@ -269,13 +239,13 @@ public record NodeReport(
   }
 
   public boolean leads() {
-    return nodeRole == Role.LEADER;
+    return role == Role.LEADER;
   }
 
   /// Whether this node is in the leader's term and has no other leader. A follower that knows no
   /// leader yet counts, too: it may just have voted for this one.
   boolean follows(Observation.Leader candidate) {
-    boolean undecided = leader == null && nodeRole == Role.FOLLOWER;
+    boolean undecided = leader == null && role == Role.FOLLOWER;
     return term == candidate.term() && (undecided || candidate.id().equals(leader));
   }
 

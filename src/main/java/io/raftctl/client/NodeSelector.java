@@ -37,7 +37,7 @@ public interface NodeSelector {
       @Override
       public Optional<String> followerId() {
         return status.reports().stream()
-            .filter(node -> node.nodeRole() == Role.FOLLOWER && !node.blocked())
+            .filter(node -> node.role() == Role.FOLLOWER && !node.blocked())
             .map(NodeReport::id)
             .findFirst();
       }

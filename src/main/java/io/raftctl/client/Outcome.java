@@ -56,7 +56,10 @@ public sealed interface Outcome {
     /// Null if the JSON is not such an answer.
     static @Nullable RequestStatus of(RequestId id, JsonObject json) {
       return switch (json.getString("state", "")) {
-        case "applied" -> Done.of(id, json) instanceof Done first ? new Applied(first) : null;
+        case "applied" -> {
+          Done first = Done.of(id, json);
+          yield first == null ? null : new Applied(first);
+        }
         case "cancelled" -> new Cancelled(json.getLong("index"), json.getLong("term"));
         case "not-applied" -> new NotYetApplied(json.getLong("asOf"));
         case "forgotten" -> new Forgotten(json.getLong("asOf"));

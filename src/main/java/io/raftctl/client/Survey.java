@@ -65,7 +65,8 @@ final class Survey<T> implements AutoCloseable {
   static LeaderSearch.Result leader(Endpoints endpoints, String cluster, Deadline deadline) {
     LeaderSearch search = new LeaderSearch(endpoints.all(), cluster);
     try (var survey = ofNodes(endpoints.all(), deadline.atMost(LeaderSearch.TIME_MAX))) {
-      while (!search.isOver() && survey.next(search.waitMax()) instanceof Reply<NodeReport> reply) {
+      Reply<NodeReport> reply;
+      while (!search.isOver() && (reply = survey.next(search.waitMax())) != null) {
         if (reply.value != null) {
           search.answered(reply.node, reply.value);
         } else if (reply.failure != null) {
@@ -80,7 +81,8 @@ final class Survey<T> implements AutoCloseable {
   static Address first(Endpoints endpoints, Predicate<NodeReport> wanted, Deadline deadline)
       throws ClusterException {
     try (var survey = ofNodes(endpoints.all(), deadline)) {
-      while (survey.next(deadline.remaining()) instanceof Reply<NodeReport> reply) {
+      Reply<NodeReport> reply;
+      while ((reply = survey.next(deadline.remaining())) != null) {
         if (reply.value != null && wanted.test(reply.value)) {
           return reply.node;
         }
@@ -96,7 +98,8 @@ final class Survey<T> implements AutoCloseable {
     long most = -1;
     Duration wait = deadline.remaining();
     try (var survey = ofNodes(nodes, deadline)) {
-      while (survey.next(wait) instanceof Reply<NodeReport> reply) {
+      Reply<NodeReport> reply;
+      while ((reply = survey.next(wait)) != null) {
         if (reply.value != null && reply.value.commitIndex() > most) {
           most = reply.value.commitIndex();
           furthest = reply.node;

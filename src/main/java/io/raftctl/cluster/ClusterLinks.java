@@ -132,7 +132,7 @@ public final class ClusterLinks {
   /// Removes each healed link from the set. A node that does not answer keeps no other link cut.
   private void heal(Set<Direction> cuts) throws ClusterException {
     String failure = null;
-    for (Direction cut : cuts) {
+    for (Direction cut : List.copyOf(cuts)) {
       try {
         probe.unblock(cut.from.address, cut.from.id, cut.to);
         cuts.remove(cut);

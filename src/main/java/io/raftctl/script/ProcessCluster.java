@@ -131,7 +131,7 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
   @Override
   public Optional<String> followerId() {
     return observe().answers().stream()
-        .filter(node -> node.nodeRole() == Role.FOLLOWER && !node.blocked())
+        .filter(node -> node.role() == Role.FOLLOWER && !node.blocked())
         .map(NodeReport::id)
         .filter(this::has)
         .findFirst();

@@ -12,7 +12,7 @@ public final class Reply {
   private final boolean ok;
   private final Content content;
 
-  private sealed interface Content {}
+  sealed interface Content {}
 
   private record Text(String text) implements Content {}
 

@@ -283,7 +283,7 @@ public final class Torture {
                     "node %s is %s in term %d and has applied %d of %d entries"
                         .formatted(
                             node.id(),
-                            node.nodeRole(),
+                            node.role(),
                             node.term(),
                             node.appliedIndex(),
                             node.lastIndex()));

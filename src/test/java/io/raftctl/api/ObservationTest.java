@@ -192,6 +192,6 @@ class ObservationTest {
 
   private static NodeReport cut(NodeReport node, String... links) {
     return new NodeReport(
-        node.id(), node.nodeRole(), node.term(), node.leader(), 7, 7, 7, 2, false, Set.of(links));
+        node.id(), node.role(), node.term(), node.leader(), 7, 7, 7, 2, false, Set.of(links));
   }
 }

@@ -2,6 +2,7 @@ package io.raftctl.page.explanation;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.api.Role;
 import io.raftctl.events.NodeState;
 import io.raftctl.events.Obstacle;
 import io.raftctl.raft.NodeId;
@@ -97,7 +98,7 @@ record ClusterSummary(
     node.cut().forEach(to -> cutLinks.add(id + ">" + to));
     return new NodeReport(
         id.value(),
-        node.role(),
+        Role.of(node.role()),
         node.term(),
         node.leader() == null ? null : node.leader().value(),
         node.commit(),

@@ -18,7 +18,7 @@ final class WireStatus {
         .setCluster(details.cluster())
         .setId(report.id())
         .setAddress(details.address())
-        .setRole(report.nodeRole().text())
+        .setRole(report.role().text())
         .setTerm(report.term())
         .setLeader(Objects.toString(report.leader(), ""))
         .setCommitIndex(report.commitIndex())

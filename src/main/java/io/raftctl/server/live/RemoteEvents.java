@@ -203,7 +203,7 @@ final class RemoteEvents implements EventSource {
     now.put("up", true);
     now.put("paused", false);
     now.put("obstacle", null);
-    now.put("role", report.role());
+    now.put("role", report.role().text());
     now.put("term", report.term());
     now.put("leader", report.leader());
     now.put("last", report.lastIndex());

@@ -48,7 +48,7 @@ class TokenWithPrefixTest {
       String lease = store.shell.run("lease", "grant", "60s").out().strip();
 
       assertThat(run(store, "lease keepalive --once " + lease).err())
-          .startsWith("raftctl: this needs the role 'write'; ");
+          .startsWith("raftctl: this needs the role 'write', which token ");
       for (String line : new String[] {"watch b", "history b"}) {
         assertThat(run(store, line).err())
             .as(line)

@@ -175,7 +175,8 @@ class ExecMachineTest {
     assertThat(log).containsExactly("the program wrote 1 line without a command");
   }
 
-  /// [StateMachine#ready] is called before the time of a command begins.
+  /// [io.raftctl.statemachine.ExternalMachine#awaitReady] is called before the time of a command
+  /// begins.
   @Test
   void startIsNoPartOfTheFirstCommand(@TempDir Path folder) throws Exception {
     Path go = folder.resolve("go");
