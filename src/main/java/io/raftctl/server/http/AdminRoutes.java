@@ -26,10 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// The routes for operators on the client port (docs/use/http.md).
 public record AdminRoutes(
     ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
+  /// The memory for a megabyte of entries, and for their text.
+  private static final int LOG_BYTES = 4 << 20;
+
   public static RouteResponse ok(JsonObject json) {
     return RouteResponse.json(200, JsonWriter.string(json));
   }
@@ -89,16 +93,23 @@ public record AdminRoutes(
     long from = Objects.requireNonNullElse(request.number("from", 1, Long.MAX_VALUE), 1L);
     Long waitMillis = request.number("waitMillis", 0, Limits.LOG_WAIT_MAX.toMillis());
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
-    byte[] lines = logLines(from, wait);
-    if (lines.length > Budget.SMALL_BYTES) {
-      CompletableFuture<Void> memory = caller.memory().awaitRead(lines.length);
-      if (!memory.isDone()) {
-        lines = new byte[0]; // A request that waits must hold no lines.
-        Blocking.await(memory);
-        lines = logLines(from, wait);
+    // A client that waits for its first entry holds no memory meanwhile.
+    if (from > served.node().status().commitIndex()) {
+      RouteResponse newest = shortLog(from, wait);
+      if (newest != null) {
+        return newest;
       }
     }
-    return new RouteResponse(200, "application/x-ndjson", lines);
+    Blocking.await(caller.memory().awaitRead(LOG_BYTES));
+    return new RouteResponse(200, "application/x-ndjson", logLines(from, wait));
+  }
+
+  /// Null if the answer is long.
+  private @Nullable RouteResponse shortLog(long from, Duration wait) throws InterruptedException {
+    byte[] lines = logLines(from, wait);
+    return lines.length > Budget.SMALL_BYTES
+        ? null
+        : new RouteResponse(200, "application/x-ndjson", lines);
   }
 
   private byte[] logLines(long from, Duration wait) throws InterruptedException {
