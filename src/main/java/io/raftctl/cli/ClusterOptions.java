@@ -65,8 +65,9 @@ record ClusterOptions(Map<String, String> values) {
   ///
   /// @param words its verb, and the next words as for [Wording#at]
   private String forCommand(String words) {
-    Subcommand command = Subcommands.create(words.split(" ", 2)[0]);
-    CommandSpec spec = command == null ? null : command.spec();
+    String name = words.split(" ", 2)[0];
+    Subcommand command = Subcommands.create(name);
+    CommandSpec spec = command == null ? null : command.spec(name);
     if (spec == null || !asksCluster(spec)) {
       return "";
     }

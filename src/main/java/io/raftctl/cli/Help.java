@@ -1,6 +1,5 @@
 package io.raftctl.cli;
 
-import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -23,7 +22,7 @@ final class Help {
   static CommandSpec wholeModel() {
     CommandSpec root = CommandSpec.create().name("raftctl");
     for (String name : Subcommands.names()) {
-      root.addSubcommand(name, Subcommands.existing(name).spec());
+      root.addSubcommand(name, Subcommands.spec(name));
     }
     return root;
   }
@@ -37,8 +36,9 @@ final class Help {
       out.println();
       out.println(group.title() + ":");
       for (String name : group.names()) {
-        Subcommand command = Subcommands.existing(name);
-        out.println("  " + (name + " ".repeat(15)).substring(0, 15) + summary(command.spec()));
+
+        out.println(
+            "  " + (name + " ".repeat(15)).substring(0, 15) + summary(Subcommands.spec(name)));
       }
     }
     out.println();

@@ -1,22 +1,19 @@
 package io.raftctl.cli;
 
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `help`: the overview, or one command's help.
-final class HelpCommand implements Subcommand {
+final class HelpCommand extends Subcommand {
   private final PositionalParamSpec topic =
-      Options.parameter("0", "0..1", "COMMAND", "The command to explain (default: all commands).");
+      syntax.parameter("0", "0..1", "COMMAND", "The command to explain (default: all commands).");
 
   @Override
-  public CommandSpec spec() {
-    return Options.command("help", "Show the overview, or the help of one command.")
-        .addPositional(topic);
+  protected String help() {
+    return "Show the overview, or the help of one command.";
   }
 
   @Override
@@ -30,7 +27,7 @@ final class HelpCommand implements Subcommand {
     if (command == null) {
       return Raftctl.unknown(name, report);
     }
-    Help.print(new CommandLine(command.spec()), report.console());
+    Help.print(new CommandLine(command.spec(name)), report.console());
     return ExitCode.DONE;
   }
 }

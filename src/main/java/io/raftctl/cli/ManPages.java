@@ -44,7 +44,7 @@ final class ManPages {
       page.append(".SS ").append(text(group.title())).append('\n');
       for (String name : group.names()) {
         page.append(".TP\n.BR raftctl\\-").append(text(name)).append(" (1)\n");
-        page.append(text(Help.summary(Subcommands.existing(name).spec()))).append('\n');
+        page.append(text(Help.summary(Subcommands.spec(name)))).append('\n');
       }
     }
     page.append(".SH EXIT STATUS\n");

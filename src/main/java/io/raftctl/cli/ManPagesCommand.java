@@ -1,6 +1,5 @@
 package io.raftctl.cli;
 
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -9,18 +8,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `man-pages`: writes the man pages of all commands into a directory. Installations run it.
-final class ManPagesCommand implements Subcommand {
+final class ManPagesCommand extends Subcommand {
   private final PositionalParamSpec directory =
-      Options.name("0", "1", "DIR", "The directory, which is created if it is missing.");
+      syntax.name("0", "1", "DIR", "The directory, which is created if it is missing.");
 
   @Override
-  public CommandSpec spec() {
-    return Options.command("man-pages", "Write the man pages of all commands into a directory.")
-        .addPositional(directory);
+  protected String help() {
+    return "Write the man pages of all commands into a directory.";
   }
 
   @Override

@@ -64,13 +64,13 @@ final class PromptCommandLine implements CommandLine {
 
   @Override
   public String summary(String name) {
-    return Help.summary(Subcommands.existing(name).spec());
+    return Help.summary(Subcommands.spec(name));
   }
 
   @Override
   public List<String> choices(String name) {
     List<String> choices = new ArrayList<>();
-    for (PositionalParamSpec parameter : Subcommands.existing(name).spec().positionalParameters()) {
+    for (PositionalParamSpec parameter : Subcommands.spec(name).positionalParameters()) {
       if (parameter.index().min() == 0 && parameter.completionCandidates() != null) {
         parameter.completionCandidates().forEach(choices::add);
       }

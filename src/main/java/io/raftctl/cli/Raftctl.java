@@ -5,6 +5,7 @@ import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -57,7 +58,7 @@ public final class Raftctl {
     List<String> rest = arguments.subList(1, arguments.size());
     return switch (name) {
       case "-h", "--help" -> run("help", new HelpCommand(), rest);
-      case "-V", "--version" -> run("version", Subcommands.existing("version"), rest);
+      case "-V", "--version" -> run("version", new VersionCommand(), rest);
       default -> {
         Subcommand command = Subcommands.create(name);
         yield command == null ? unknown(name, rest) : run(name, command, rest);
@@ -89,7 +90,7 @@ public final class Raftctl {
 
   ExitCode run(String name, Subcommand command, List<String> written) {
     List<String> arguments = command.normalized(written);
-    CommandLine parser = new CommandLine(command.spec());
+    CommandLine parser = new CommandLine(command.spec(name));
     Report early = OutputOptions.report(console, arguments);
     String unknown = unknownOption(parser.getCommandSpec(), arguments);
     if (unknown != null) {
@@ -115,8 +116,8 @@ public final class Raftctl {
         return early.misused("an argument is not UTF-8 text", bytesAdvice(name));
       }
     }
-    Console there = console.wording(ClusterOptions.of(spec).wording(console.wording()));
-    return run(name, command, OutputOptions.report(there, spec));
+    Console recommending = console.wording(ClusterOptions.of(spec).wording(console.wording()));
+    return run(name, command, OutputOptions.report(recommending, spec));
   }
 
   private static String bytesAdvice(String command) {

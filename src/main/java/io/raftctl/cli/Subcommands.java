@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /// The table of commands: a new one is a line in [#GROUPS] and a line in [#create].
 final class Subcommands {
@@ -77,8 +78,7 @@ final class Subcommands {
       case "get" -> new GetCommand();
       case "put" -> new PutCommand();
       case "del" -> new DelCommand();
-      case "cas" -> WriteCommand.cas();
-      case "incr" -> WriteCommand.incr();
+      case "cas", "incr" -> new WriteCommand(name);
       case "keys" -> new KeysCommand();
       case "outcome" -> new OutcomeCommand();
       case "txn" -> new TxnCommand();
@@ -96,8 +96,8 @@ final class Subcommands {
       case "recover" -> new RecoverCommand();
       case "leader" -> new LeaderCommand();
       case "member" -> new MemberCommand();
-      case "block" -> FaultsCommand.block();
-      case "unblock" -> FaultsCommand.unblock();
+      case "block" -> new FaultsCommand(true);
+      case "unblock" -> new FaultsCommand(false);
       case "local-cluster" -> new LocalClusterCommand(PromptCommandLine::new);
       case "with-cluster" -> new WithClusterCommand(System::exit);
       case "cert" -> new CertCommand();
@@ -118,9 +118,9 @@ final class Subcommands {
     };
   }
 
-  /// As [#create], for a name that is known to be in the table.
-  static Subcommand existing(String name) {
-    return Objects.requireNonNull(create(name), name);
+  /// The model of a command that is known to be in the table.
+  static CommandSpec spec(String name) {
+    return Objects.requireNonNull(create(name), name).spec(name);
   }
 
   /// The names of all commands that the help lists, in the same order.

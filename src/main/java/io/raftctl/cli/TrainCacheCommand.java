@@ -3,7 +3,6 @@ package io.raftctl.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
@@ -43,7 +42,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `train-cache`: runs typical commands once, so that the JVM can record the classes that they
@@ -54,7 +52,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// only a temporary directory, prints nothing, and uses no existing cluster. To train for nodes, it
 /// starts two nodes in its own process. To train for short commands, it starts a node in another
 /// process, so that their cache holds no classes of a node.
-final class TrainCacheCommand implements Subcommand {
+final class TrainCacheCommand extends Subcommand {
   /// Training runs with the lowest priority, so an election may take long.
   private static final Duration LEADER_TIME_MAX = Duration.ofSeconds(30);
 
@@ -96,13 +94,11 @@ final class TrainCacheCommand implements Subcommand {
   private static final String FOR_TLS = "command-tls";
 
   private final PositionalParamSpec kind =
-      Options.parameter("0", "0..1", "KIND", "command, command-tls or node (default: command).");
+      syntax.parameter("0", "0..1", "KIND", "command, command-tls or node (default: command).");
 
   @Override
-  public CommandSpec spec() {
-    return Options.command(
-            "train-cache", "Run typical commands once, to record the classes that they load.")
-        .addPositional(kind);
+  protected String help() {
+    return "Run typical commands once, to record the classes that they load.";
   }
 
   @Override

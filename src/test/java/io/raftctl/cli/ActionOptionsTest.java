@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.ExitCode;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -91,16 +92,15 @@ class ActionOptionsTest {
     List<String> words = List.of(line.substring(0, end).strip().split(" "));
     List<String> used = new ArrayList<>(List.of("--help", "--output"));
     used.addAll(Arrays.asList(line.substring(end + 1).strip().split(" ")));
-    new ClientOptions()
-        .addTo(CommandSpec.create())
-        .options()
-        .forEach(it -> used.add(it.longestName()));
+    Syntax client = new Syntax();
+    var _ = new ClientOptions(client);
+    client.spec().options().forEach(it -> used.add(it.longestName()));
     // Without the check, a command would fail at this address, and ask no node.
     Map<String, String> env =
         Map.of("RAFTCTL_ENDPOINTS", "none", "XDG_STATE_HOME", folder.toString());
     Shell shell = new Shell(InputStream.nullInputStream(), env, folder);
 
-    for (OptionSpec option : Subcommands.existing(words.getFirst()).spec().options()) {
+    for (OptionSpec option : Subcommands.spec(words.getFirst()).options()) {
       String name = option.longestName();
       if (!used.contains(name)) {
         List<String> given = new ArrayList<>(words);

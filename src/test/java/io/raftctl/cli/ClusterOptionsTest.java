@@ -11,7 +11,7 @@ class ClusterOptionsTest {
   /// `token create` recommends the second command if it cannot print the new token.
   @Test
   void onlyThePresentTokenIsRevokedWithAnotherOne() {
-    CommandLine parser = new CommandLine(new TokenCommand().spec());
+    CommandLine parser = new CommandLine(new TokenCommand().spec("token"));
     parser.parseArgs("create", "-e", "a:1", "--token-file", "t");
     Wording wording = ClusterOptions.of(parser.getCommandSpec()).wording(Wording.SHELL);
 

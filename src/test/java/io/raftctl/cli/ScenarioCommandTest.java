@@ -399,7 +399,7 @@ class ScenarioCommandTest {
               return ExitCode.DONE;
             });
     Files.writeString(folder.resolve("mine.raft"), "wait leader\nstatus\n");
-    new CommandLine(command.spec()).parseArgs("run", "mine.raft", "--processes");
+    new CommandLine(command.spec("scenario")).parseArgs("run", "mine.raft", "--processes");
     Console console =
         new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder);
     assertThat(command.run(new Report(console, false))).isEqualTo(ExitCode.DONE);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// Each wrong command line is refused in one line, which also says what to do.
 class UsageTest {
@@ -252,11 +250,14 @@ class UsageTest {
         new Console(InputStream.nullInputStream(), stream, stream, Map.of(), Path.of(""));
     Subcommand broken =
         new Subcommand() {
+          {
+            syntax.option("--good", "WORD", "A word.");
+            syntax.duration("--broken", "A time.", UsageTest::fail);
+          }
+
           @Override
-          public CommandSpec spec() {
-            return Options.command("version", "Fail.")
-                .addOption(Options.option("--good", "WORD", "A word."))
-                .addOption(Options.duration("--broken", "A time.", UsageTest::fail));
+          protected String help() {
+            return "Fail.";
           }
 
           @Override

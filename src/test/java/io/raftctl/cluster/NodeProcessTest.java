@@ -66,7 +66,7 @@ class NodeProcessTest {
   @Test
   void settingsOfOtherNodesDoNotCount() {
     Map<String, String> environment = new TreeMap<>(Map.of("HOME", "/h", "RAFTCTL_BLOCK", "x"));
-    for (OptionSpec option : new NodeCommand().spec().options()) {
+    for (OptionSpec option : new NodeCommand().spec("node").options()) {
       environment.put(Options.variable(option), "x");
     }
     // Options without such a variable. That of `--packets` is RAFTCTL_BLOCK.

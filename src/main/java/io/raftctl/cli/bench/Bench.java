@@ -38,10 +38,11 @@ enum Bench {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Whether the benchmark has this option.
+  /// Whether the option belongs to other benchmarks only.
   ///
   /// @param option its long name
-  boolean takes(String option) {
-    return options.contains(option);
+  boolean refuses(String option) {
+    return !options.contains(option)
+        && Arrays.stream(values()).anyMatch(it -> it.options.contains(option));
   }
 }

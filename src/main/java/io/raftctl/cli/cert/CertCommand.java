@@ -24,78 +24,62 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `cert`: makes an authority, and certificates of nodes and clients.
-public final class CertCommand implements Subcommand {
+public final class CertCommand extends Subcommand {
   private static final int DAYS = 365;
   private static final int DAYS_MAX = 3650;
 
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of("init", "issue", "ls", "renew"), "");
+      syntax.choice("ACTION", List.of("init", "issue", "ls", "renew"), "");
   private final PositionalParamSpec names =
-      Options.parameter("1..*", "0..*", "NAME", "Node ids, or names of clients.");
+      syntax.parameter("1..*", "0..*", "NAME", "Node ids, or names of clients.");
   private final OptionSpec folder =
-      Options.option("--dir", "DIR", "certs", "Directory of the files (default: certs).");
+      syntax.option("--dir", "DIR", "Directory of the files (default: certs).");
   private final OptionSpec hosts =
-      Options.option(
-          "--host", "HOST,...", "Names and IP addresses at which the nodes are reached.");
+      syntax.option("--host", "HOST,...", "Names and IP addresses at which the nodes are reached.");
   private final OptionSpec clients =
-      Options.flag("--client", "Issue certificates of clients, not of nodes.");
+      syntax.flag("--client", "Issue certificates of clients, not of nodes.");
   private final OptionSpec roles =
-      Options.option(
+      syntax.option(
           "--role",
           "ROLE,...",
           ClientRole.texts(),
           "Roles of clients: read, write, operate or break (default: write).");
-  private final OptionSpec days =
-      OptionSpec.builder("--days")
-          .type(Integer.class)
-          .paramLabel("N")
-          .description("Validity in days (default: 365).")
-          .build();
+  private final OptionSpec days = syntax.integer("--days", "N", "Validity in days (default: 365).");
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "cert",
-            "Make the certificates of a cluster.",
-            "",
-            "init makes the authority, ca.crt and ca.key. issue makes NAME.crt and NAME.key. ls",
-            "shows all certificates and when they expire. renew replaces certificates and",
-            "keys; running nodes use the new ones within a second. Keep ca.key away from the",
-            "nodes.",
-            "",
-            "Examples:",
-            "  raftctl cert init",
-            "  raftctl cert issue 1 2 3 --host db1,db2,db3",
-            "  raftctl cert issue --client ann --role write,operate");
-    return spec.addPositional(action)
-        .addPositional(names)
-        .addOption(folder)
-        .addOption(hosts)
-        .addOption(clients)
-        .addOption(roles)
-        .addOption(days);
+  protected String help() {
+    return """
+    Make the certificates of a cluster.
+
+    init makes the authority, ca.crt and ca.key. issue makes NAME.crt and NAME.key. ls
+    shows all certificates and when they expire. renew replaces certificates and
+    keys; running nodes use the new ones within a second. Keep ca.key away from the
+    nodes.
+
+    Examples:
+      raftctl cert init
+      raftctl cert issue 1 2 3 --host db1,db2,db3
+      raftctl cert issue --client ann --role write,operate
+    """;
   }
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
-    Path place = report.console().directory().resolve(folder.<String>getValue());
-    Integer given = days.getValue();
-    int valid = given == null ? DAYS : given;
+    Path place = report.console().directory().resolve(Options.valueOr(folder, "certs"));
+    int valid = Options.valueOr(days, DAYS);
     if (valid < 1 || valid > DAYS_MAX) {
       return report.misused("--days must be from 1 to " + DAYS_MAX + ", not " + valid, "");
     }
-    List<String> wanted = names.getValue() == null ? List.of() : names.getValue();
+    List<String> wanted = Options.all(names);
     String verb = action.getValue();
     if (!wanted.isEmpty() && (verb.equals("init") || verb.equals("ls"))) {
       return report.misused("'cert " + verb + "' takes no names", "");
     }
-    if (given != null && verb.equals("init")) {
+    if (days.getValue() != null && verb.equals("init")) {
       return report.misused(
           "an authority is always valid for " + DAYS_MAX + " days", "use --days with 'cert issue'");
     }
@@ -155,9 +139,8 @@ public final class CertCommand implements Subcommand {
     if (!ofClients && roles.getValue() != null) {
       return report.misused("--role is for clients", "add --client");
     }
-    String given = roles.getValue();
-    Set<ClientRole> granted =
-        Options.read(() -> ClientRole.listed(given == null ? ClientRole.WRITE.text() : given));
+    String given = Options.valueOr(roles, ClientRole.WRITE.text());
+    Set<ClientRole> granted = Options.read(() -> ClientRole.listed(given));
     Path known = place.resolve(CertificateAuthority.NAME + ".crt");
     if (!Files.exists(known)) {
       return report.failed("there is no file " + known, "make it with 'raftctl cert init'");

@@ -23,62 +23,57 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `check`: checks whether a history is linearizable.
-public final class CheckCommand implements Subcommand {
+public final class CheckCommand extends Subcommand {
   private final PositionalParamSpec file =
-      Options.name("0", "1", "HISTORY", "The file with the history.");
+      syntax.name("0", "1", "HISTORY", "The file with the history.");
   private final OptionSpec model =
-      Options.option(
+      syntax.option(
           "--model",
           "MODEL",
           List.of(Models.words().split(", ")),
           "The kind of object: " + Models.words() + " (default: the simplest that fits).");
+  private final OptionSpec initial =
+      syntax.option(
+          "--initial",
+          "VALUE",
+          "The value of each register before the history (default: no value).");
   private final OptionSpec format =
-      Options.option(
+      syntax.option(
           "--format",
           "FORMAT",
           List.of(HistoryFormat.words().split(", ")),
           "The file's format: " + HistoryFormat.words() + " (default: detected).");
-  private final OptionSpec initial =
-      Options.option(
-          "--initial",
-          "VALUE",
-          "The value of each register before the history (default: no value).");
   private final OptionSpec time =
-      Options.duration("--time", "Stop after this time (default: no limit).");
+      syntax.duration("--time", "Stop after this time (default: no limit).");
   private final OptionSpec html =
-      Options.option(
+      syntax.option(
           "--html",
           "FILE",
           "The page to write (default: HISTORY.html in the current directory, only if the history"
               + " is not linearizable).");
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "check",
-            "Check whether a recorded history is linearizable.",
-            "",
-            "A history is linearizable if some order of its operations explains every answer, with",
-            "each operation at one moment between its call and its return. Each key is checked",
-            "alone. An operation with an unknown outcome may take effect at any later time.",
-            "docs/test/histories.md describes the formats and the models.",
-            "",
-            "Exit codes: 0 linearizable; 1 not linearizable; 4 unknown, since time or memory ran",
-            "out; 6 the history cannot be read.",
-            "",
-            "Examples:",
-            "  raftctl check history.jsonl",
-            "  raftctl check --model register --time 1m etcd_042.log",
-            "  raftctl check --format jepsen-edn -o json store/latest/history.edn");
-    spec.addPositional(file);
-    spec.addOption(model).addOption(initial).addOption(format).addOption(time).addOption(html);
-    return spec;
+  protected String help() {
+    return """
+    Check whether a recorded history is linearizable.
+
+    A history is linearizable if some order of its operations explains every answer, with
+    each operation at one moment between its call and its return. Each key is checked
+    alone. An operation with an unknown outcome may take effect at any later time.
+    docs/test/histories.md describes the formats and the models.
+
+    Exit codes: 0 linearizable; 1 not linearizable; 4 unknown, since time or memory ran
+    out; 6 the history cannot be read.
+
+    Examples:
+      raftctl check history.jsonl
+      raftctl check --model register --time 1m etcd_042.log
+      raftctl check --format jepsen-edn -o json store/latest/history.edn
+    """;
   }
 
   @Override

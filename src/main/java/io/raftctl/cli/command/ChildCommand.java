@@ -13,12 +13,8 @@ public final class ChildCommand {
   private final PositionalParamSpec words;
 
   /// @param index the number of parameters before the command
-  public ChildCommand(int index, String description) {
-    words = Options.parameter(index + "..*", "0..*", LABEL, description);
-  }
-
-  public PositionalParamSpec parameter() {
-    return words;
+  public ChildCommand(Syntax syntax, int index, String description) {
+    words = syntax.parameter(index + "..*", "0..*", LABEL, description);
   }
 
   /// The command with its arguments; empty without one.
@@ -26,8 +22,8 @@ public final class ChildCommand {
   /// @throws ClusterException if a word stands before the `--`. It may be a mistake, such as a
   ///   second key, and must not be run
   public List<String> words() throws ClusterException {
-    List<String> given = words.getValue();
-    if (given == null || given.isEmpty()) {
+    List<String> given = Options.all(words);
+    if (given.isEmpty()) {
       return List.of();
     }
     long after =

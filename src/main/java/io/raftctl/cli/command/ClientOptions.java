@@ -12,53 +12,43 @@ import io.raftctl.security.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The cluster and the time limit: `-e` and `--timeout`.
 public final class ClientOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  private final OptionSpec endpoints =
-      OptionSpec.builder("-e", "--endpoints")
-          .type(List.class)
-          .auxiliaryTypes(String.class)
-          .paramLabel("HOST:PORT")
-          .description(
-              "Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the"
-                  + " nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).")
-          .build();
   private final Duration standard;
+  private final OptionSpec endpoints;
   private final OptionSpec timeout;
+  private final TlsOptions tls;
+  private final TokenOption token;
 
-  private final TlsOptions tls = new TlsOptions();
-  private final TokenOption token = new TokenOption();
-
-  public ClientOptions() {
-    this(TIMEOUT);
+  public ClientOptions(Syntax syntax) {
+    this(syntax, TIMEOUT, "the command");
   }
 
   /// @param standard the time limit without `--timeout`
-  public ClientOptions(Duration standard) {
-    this(standard, "the command");
-  }
-
-  private ClientOptions(Duration standard, String limited) {
+  /// @param limited the thing that the limit applies to, for the help
+  public ClientOptions(Syntax syntax, Duration standard, String limited) {
     this.standard = standard;
-    this.timeout =
-        Options.duration(
+    endpoints =
+        syntax.repeated(
+            "-e,--endpoints",
+            "HOST:PORT",
+            "Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the"
+                + " nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).");
+    timeout =
+        syntax.duration(
             "--timeout",
             "Time limit of %s (default: %ds).".formatted(limited, standard.toSeconds()));
+    tls = new TlsOptions(syntax);
+    token = new TokenOption(syntax);
   }
 
   /// For a command that runs until it is stopped. The time limit applies to each of its requests.
-  public static ClientOptions ofEndlessCommand() {
-    return new ClientOptions(TIMEOUT, "each request");
-  }
-
-  public CommandSpec addTo(CommandSpec spec) {
-    return token.addTo(tls.addTo(spec.addOption(endpoints).addOption(timeout)));
+  public static ClientOptions ofEndlessCommand(Syntax syntax) {
+    return new ClientOptions(syntax, TIMEOUT, "each request");
   }
 
   /// @throws IOException if the local cluster's file cannot be read
@@ -96,7 +86,6 @@ public final class ClientOptions {
   /// The time limit of the command. The default is longer for a cluster that was started with
   /// `--slow`.
   public Duration timeout(Endpoints cluster) {
-    Duration given = timeout.getValue();
-    return given == null ? standard.multipliedBy(cluster.slow()) : given;
+    return Options.valueOr(timeout, standard.multipliedBy(cluster.slow()));
   }
 }

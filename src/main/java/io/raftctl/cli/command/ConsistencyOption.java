@@ -1,34 +1,25 @@
 package io.raftctl.cli.command;
 
 import java.util.List;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `--consistency` of the commands that read.
 public final class ConsistencyOption {
   private static final List<String> WORDS = List.of("linearizable", "lease", "stale");
 
-  private final OptionSpec option =
-      OptionSpec.builder("--consistency")
-          .type(String.class)
-          .converters((ITypeConverter<String>) ConsistencyOption::parse)
-          .completionCandidates(WORDS)
-          .paramLabel("HOW")
-          .defaultValue("linearizable")
-          .description(
-              "linearizable: a majority confirms the read; lease: the leader answers alone and"
-                  + " relies on its clock; stale: any node answers, however old its state is"
-                  + " (default: linearizable).")
-          .build();
+  private final OptionSpec option;
 
-  public CommandSpec addTo(CommandSpec spec) {
-    return spec.addOption(option);
+  public ConsistencyOption(Syntax syntax) {
+    String description =
+        "linearizable: a majority confirms the read; lease: the leader answers alone and relies on"
+            + " its clock; stale: any node answers, however old its state is (default:"
+            + " linearizable).";
+    option = syntax.parsed("--consistency", "HOW", WORDS, description, ConsistencyOption::parse);
   }
 
   /// `linearizable`, `lease` or `stale`.
   public String value() {
-    return option.getValue();
+    return Options.valueOr(option, "linearizable");
   }
 
   public boolean stale() {

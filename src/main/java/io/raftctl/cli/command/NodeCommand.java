@@ -19,32 +19,36 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `node`: runs one node of a cluster until it is stopped.
-public final class NodeCommand implements Subcommand {
-  private final NodeOptions options = new NodeOptions();
+public final class NodeCommand extends Subcommand {
+  private final NodeOptions options;
+
+  public NodeCommand() {
+    this(new NodeOptions());
+  }
+
+  private NodeCommand(NodeOptions options) {
+    super(options.syntax);
+    this.options = options;
+  }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "node",
-            "Run one node of a cluster until it is stopped.",
-            "",
-            "Environment variables set the same options: RAFTCTL_DATA_DIR for --data-dir, and so"
-                + " on;",
-            "RAFTCTL_BLOCK=packets for --packets. SIGTERM and Ctrl-C stop the node cleanly.",
-            "Exit codes: 2 wrong settings; 5 the cluster removed the node or does not admit it;",
-            "6 a port, a file or the disk failed.",
-            "",
-            "Examples:",
-            "  raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md",
-            "  raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join"
-                + " 127.0.0.1:8081",
-            "  raftctl node --id 2 --http 127.0.0.1:9092 \\",
-            "    --peers 1=127.0.0.1:8081,2=127.0.0.1:8082,3=127.0.0.1:8083");
-    return options.addTo(spec);
+  protected String help() {
+    return """
+    Run one node of a cluster until it is stopped.
+
+    Environment variables set the same options: RAFTCTL_DATA_DIR for --data-dir, and so on;
+    RAFTCTL_BLOCK=packets for --packets. SIGTERM and Ctrl-C stop the node cleanly.
+    Exit codes: 2 wrong settings; 5 the cluster removed the node or does not admit it;
+    6 a port, a file or the disk failed.
+
+    Examples:
+      raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md
+      raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join 127.0.0.1:8081
+      raftctl node --id 2 --http 127.0.0.1:9092 \\
+        --peers 1=127.0.0.1:8081,2=127.0.0.1:8082,3=127.0.0.1:8083
+    """;
   }
 
   @Override

@@ -25,7 +25,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The settings of a node. Each comes from its option, else from its environment variable, else
@@ -36,112 +35,89 @@ final class NodeOptions {
       Pattern.compile("([0-9]{1,9})([kmg]i?b?|b?)", Pattern.CASE_INSENSITIVE);
   private static final long SNAPSHOT_BYTES_MIN = 1 << 10;
 
-  private final OptionSpec id = Options.option("--id", "ID", "The node's id (default: 1).");
+  final Syntax syntax = new Syntax();
+  private final TlsOptions tls = new TlsOptions(syntax);
+  private final OptionSpec id = syntax.option("--id", "ID", "The node's id (default: 1).");
   private final OptionSpec listen =
-      Options.option(
+      syntax.option(
           "--listen", "HOST:PORT", "Address for clients and nodes (default: 127.0.0.1:8080).");
   private final OptionSpec http =
-      Options.option(
+      syntax.option(
           "--http", "HOST:PORT", "Address for metrics and operators (default: 127.0.0.1:9090).");
   private final OptionSpec peers =
-      Options.option(
+      syntax.option(
           "--peers", "ID=ADDRESS,...", "All nodes of a new cluster (default: only this node).");
   private final OptionSpec join =
-      Options.option(
+      syntax.option(
           "--join", "HOST:PORT,...", "Members of a running cluster that the node is to join.");
   private final OptionSpec data =
-      Options.dataDirectory("--data-dir", "Directory of the log (default: raftctl-data/ID).");
+      syntax.dataDirectory("--data-dir", "Directory of the log (default: raftctl-data/ID).");
   private final OptionSpec cluster =
-      Options.option("--cluster", "NAME", "Name of the cluster (default: raftctl).");
+      syntax.option("--cluster", "NAME", "Name of the cluster (default: raftctl).");
   private final OptionSpec election =
-      Options.option(
+      syntax.option(
           "--election-timeout",
           "TIME",
           "Start an election after this time without a leader (default: 300ms).");
   private final OptionSpec heartbeat =
-      Options.option("--heartbeat", "TIME", "Time between a leader's heartbeats (default: 75ms).");
+      syntax.option("--heartbeat", "TIME", "Time between a leader's heartbeats (default: 75ms).");
   private final OptionSpec messageDelay =
-      Options.option(
+      syntax.option(
           "--message-delay",
           "TIME",
           "Delay each message, so that people can follow (default: 0s).");
   private final OptionSpec faults =
-      OptionSpec.builder("--faults")
-          .negatable(true)
-          .type(Boolean.class)
-          .arity("0")
-          .description("Let commands such as 'block' inject faults (default: no).")
-          .build();
+      syntax.add(
+          OptionSpec.builder("--faults")
+              .negatable(true)
+              .type(Boolean.class)
+              .arity("0")
+              .description("Let commands such as 'block' inject faults (default: no)."));
   private final OptionSpec packets =
-      Options.flag("--packets", "Let 'block' drop real packets; this needs NET_ADMIN.");
+      syntax.flag("--packets", "Let 'block' drop real packets; this needs NET_ADMIN.");
   private final OptionSpec snapshotBytes =
-      Options.option(
+      syntax.option(
           "--snapshot-bytes",
           "SIZE",
           "Minimum size of the log between snapshots (default: 64MiB).");
   private final OptionSpec exec =
-      Options.option(
+      syntax.option(
           "--exec", "CMD", "State machine program, run by sh -c (default: the built-in store).");
   private final OptionSpec execProtocol =
-      Options.option(
+      syntax.option(
           "--exec-protocol",
           "NAME",
           List.of("lines", "jsonl"),
           "Protocol of the program: lines or jsonl (default: lines).");
   private final OptionSpec execTimeout =
-      Options.option(
+      syntax.option(
           "--exec-timeout",
           "TIME",
           "Skip a command if the program takes longer; 0s: never (default: 1m).");
-  private final TlsOptions tls = new TlsOptions();
+
   private final OptionSpec tlsMode =
-      Options.option(
+      syntax.option(
           "--tls-mode",
           "MODE",
           List.of("accept", "prefer", "require"),
           "accept, prefer or require; see docs/operate/security.md (default: require).");
   private final OptionSpec tlsMinVersion =
-      Options.option(
+      syntax.option(
           "--tls-min-version",
           "VERSION",
           List.of("TLS1.2", "TLS1.3"),
           "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
-      Options.flag("--insecure", "Do not warn if the node listens to other hosts without TLS.");
+      syntax.flag("--insecure", "Do not warn if the node listens to other hosts without TLS.");
   private final OptionSpec readyFile =
-      Options.option("--ready-file", "FILE", "File to write once the node accepts requests.");
+      syntax.option("--ready-file", "FILE", "File to write once the node accepts requests.");
   // For a parent process that must not leave nodes behind. Users do not need it, so it is hidden.
   private final OptionSpec exitWithStdin =
-      OptionSpec.builder("--exit-with-stdin")
-          .type(boolean.class)
-          .hidden(true)
-          .description("Stop when standard input ends.")
-          .build();
-
-  CommandSpec addTo(CommandSpec spec) {
-    return tls.addTo(spec)
-        .addOption(id)
-        .addOption(listen)
-        .addOption(http)
-        .addOption(peers)
-        .addOption(join)
-        .addOption(data)
-        .addOption(cluster)
-        .addOption(election)
-        .addOption(heartbeat)
-        .addOption(messageDelay)
-        .addOption(faults)
-        .addOption(packets)
-        .addOption(snapshotBytes)
-        .addOption(exec)
-        .addOption(execProtocol)
-        .addOption(execTimeout)
-        .addOption(tlsMode)
-        .addOption(tlsMinVersion)
-        .addOption(insecure)
-        .addOption(readyFile)
-        .addOption(exitWithStdin);
-  }
+      syntax.add(
+          OptionSpec.builder("--exit-with-stdin")
+              .type(boolean.class)
+              .hidden(true)
+              .description("Stop when standard input ends."));
 
   boolean exitWithStdin() {
     return Options.isSet(exitWithStdin);

@@ -6,38 +6,20 @@ import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// Builds the models of commands, options and parameters, and reads their values.
+/// Reads and checks the values of the options and parameters that [Syntax] has declared.
 public final class Options {
   private Options() {}
-
-  /// A command with `--help` and `-o`.
-  ///
-  /// @param does the purpose of the command, as an instruction: "Delete a key."
-  /// @param footer the lines below the options, such as exit codes and examples
-  public static CommandSpec command(String name, String does, String... footer) {
-    CommandSpec spec = CommandSpec.create().name(name);
-    spec.usageMessage().description(does).footer(footer);
-    return spec.addOption(
-            OptionSpec.builder("-h", "--help")
-                .usageHelp(true)
-                .description("Show this help.")
-                .build())
-        .addOption(OutputOptions.option());
-  }
 
   /// Reads settings of the command line or the environment.
   @FunctionalInterface
@@ -158,148 +140,14 @@ public final class Options {
     return Boolean.TRUE.equals(flag.getValue());
   }
 
+  /// The value of an option or a parameter, or `standard` if it is not given.
+  public static <T> T valueOr(ArgSpec argument, T standard) {
+    T value = argument.getValue();
+    return value == null ? standard : value;
+  }
+
   /// The values of an option or a parameter that takes several; empty if none is given.
   public static List<String> all(ArgSpec argument) {
-    return Objects.requireNonNullElse(argument.getValue(), List.of());
-  }
-
-  public static OptionSpec flag(String name, String description) {
-    return OptionSpec.builder(name).type(boolean.class).description(description).build();
-  }
-
-  public static OptionSpec option(String name, String label, String description) {
-    return text(name, label, description).build();
-  }
-
-  /// An optional data directory. An empty name is refused: `--data "$DIR"` without a value for
-  /// `DIR` must not use the current directory.
-  public static OptionSpec dataDirectory(String name, String description) {
-    return text(name, "DIR", description).converters(value -> named(value, "directory")).build();
-  }
-
-  /// An optional file. An empty name is refused: it would stand for the current directory.
-  public static OptionSpec file(String name, String label, String description) {
-    return text(name, label, description).converters(value -> named(value, "file")).build();
-  }
-
-  private static String named(String name, String kind) {
-    if (name.isEmpty()) {
-      throw new IllegalArgumentException("the name is empty; name a " + kind);
-    }
-    return name;
-  }
-
-  /// @param standard the value if the option is not given
-  public static OptionSpec option(String name, String label, String standard, String description) {
-    return text(name, label, description).defaultValue(standard).build();
-  }
-
-  /// @param words the values that shells offer
-  public static OptionSpec option(
-      String name, String label, List<String> words, String description) {
-    return text(name, label, description).completionCandidates(words).build();
-  }
-
-  /// @param standard the value if the option is not given
-  public static OptionSpec duration(String name, String standard, String description) {
-    return span(name, description, Durations::parse).defaultValue(standard).build();
-  }
-
-  /// An optional duration.
-  public static OptionSpec duration(String name, String description) {
-    return duration(name, description, Durations::parse);
-  }
-
-  /// An optional duration.
-  ///
-  /// @param reader parses the text and limits the value
-  public static OptionSpec duration(
-      String name, String description, ITypeConverter<Duration> reader) {
-    return span(name, description, reader).build();
-  }
-
-  /// @param index `0`, or `0..*` for all from there on
-  /// @param arity the number of arguments: `1`, `0..1`, `1..*`
-  public static PositionalParamSpec parameter(
-      String index, String arity, String label, String description) {
-    return positional(index, arity, label, description).build();
-  }
-
-  /// A parameter that names something. It cannot be empty: `rm "$NAME"` without a value for `NAME`
-  /// must not delete the cluster in the current directory.
-  public static PositionalParamSpec name(
-      String index, String arity, String label, String description) {
-    return positional(index, arity, label, description)
-        .converters(text -> requireText(label, text))
-        .build();
-  }
-
-  private static String requireText(String label, String text) {
-    if (text.isEmpty()) {
-      throw new IllegalArgumentException("the argument " + label + " is empty");
-    }
-    return text;
-  }
-
-  private static PositionalParamSpec.Builder positional(
-      String index, String arity, String label, String description) {
-    boolean many = arity.endsWith("*");
-    PositionalParamSpec.Builder builder =
-        PositionalParamSpec.builder()
-            .index(index)
-            .arity(arity)
-            .required(!arity.startsWith("0"))
-            .paramLabel(label)
-            .description(description);
-    return many
-        ? builder.type(List.class).auxiliaryTypes(String.class)
-        : builder.type(String.class);
-  }
-
-  /// The first parameter, which selects one of some words. It is optional if it has a default.
-  ///
-  /// @param label the name of the parameter, such as ACTION
-  /// @param standard the effect without the parameter; empty if it is required
-  public static PositionalParamSpec choice(String label, List<String> words, String standard) {
-    String all = alternatives(words);
-    return PositionalParamSpec.builder()
-        .index("0")
-        .arity(standard.isEmpty() ? "1" : "0..1")
-        .required(standard.isEmpty())
-        .type(String.class)
-        .converters(text -> chosen(label, words, text))
-        .paramLabel(label)
-        .completionCandidates(words)
-        .description(all + (standard.isEmpty() ? "." : " (default: " + standard + ")."))
-        .build();
-  }
-
-  /// The words as in `run, ls or show`.
-  private static String alternatives(List<String> words) {
-    return words.size() == 1
-        ? words.getLast()
-        : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();
-  }
-
-  private static String chosen(String label, List<String> words, String text) {
-    if (!words.contains(text)) {
-      throw new IllegalArgumentException(
-          "unknown %s '%s'; use %s"
-              .formatted(label.toLowerCase(Locale.ROOT), text, alternatives(words)));
-    }
-    return text;
-  }
-
-  private static OptionSpec.Builder span(
-      String name, String description, ITypeConverter<Duration> reader) {
-    return OptionSpec.builder(name)
-        .type(Duration.class)
-        .converters(reader)
-        .paramLabel("TIME")
-        .description(description);
-  }
-
-  private static OptionSpec.Builder text(String name, String label, String description) {
-    return OptionSpec.builder(name).type(String.class).paramLabel(label).description(description);
+    return valueOr(argument, List.of());
   }
 }

@@ -5,9 +5,7 @@ import io.raftctl.cli.terminal.Report;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /// `-o json|text`, which every command has.
 public final class OutputOptions {
@@ -19,15 +17,13 @@ public final class OutputOptions {
 
   private OutputOptions() {}
 
-  static OptionSpec option() {
-    return OptionSpec.builder("-o", "--output")
-        .type(String.class)
-        .converters((ITypeConverter<String>) OutputOptions::parse)
-        .completionCandidates(FORMATS)
-        .paramLabel("FORMAT")
-        .defaultValue("text")
-        .description("Output format: text or json (default: text).")
-        .build();
+  static void declare(Syntax syntax) {
+    syntax.parsed(
+        "-o,--output",
+        "FORMAT",
+        FORMATS,
+        "Output format: text or json (default: text).",
+        OutputOptions::parse);
   }
 
   /// @param command a command whose arguments were parsed

@@ -28,8 +28,8 @@ public final class PageFile {
     this.file = file;
   }
 
-  public static OptionSpec option() {
-    return Options.file("--page", "FILE", "Write the run as a page for a browser.");
+  public static OptionSpec option(Syntax syntax) {
+    return syntax.file("--page", "FILE", "Write the run as a page for a browser.");
   }
 
   /// The file of the option; null if it is not given.

@@ -9,21 +9,19 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The files for TLS: `--tls-ca`, `--tls-cert` and `--tls-key`, or the environment variables
 /// `RAFTCTL_TLS_CA`, `RAFTCTL_TLS_CERT` and `RAFTCTL_TLS_KEY`.
 public final class TlsOptions {
-  private final OptionSpec authorities =
-      Options.option("--tls-ca", "FILE", "Use TLS, and trust these authorities.");
-  private final OptionSpec certificate =
-      Options.option("--tls-cert", "FILE", "Certificate to present.");
-  private final OptionSpec key =
-      Options.option("--tls-key", "FILE", "Private key of the certificate.");
+  private final OptionSpec authorities;
+  private final OptionSpec certificate;
+  private final OptionSpec key;
 
-  public CommandSpec addTo(CommandSpec spec) {
-    return spec.addOption(authorities).addOption(certificate).addOption(key);
+  TlsOptions(Syntax syntax) {
+    authorities = syntax.option("--tls-ca", "FILE", "Use TLS, and trust these authorities.");
+    certificate = syntax.option("--tls-cert", "FILE", "Certificate to present.");
+    key = syntax.option("--tls-key", "FILE", "Private key of the certificate.");
   }
 
   /// The identity that these settings describe; null without any.
@@ -46,25 +44,23 @@ public final class TlsOptions {
       throw ClusterException.usage(
           shown == null ? "--tls-key needs --tls-cert" : "--tls-cert needs --tls-key", "");
     }
-    return load(new TlsFiles(shown, secret, trusted), log);
-  }
-
-  /// Uses the identity and the access token that the environment describes, if it describes any.
-  public static void useEnvironment(Console console) throws ClusterException {
-    TlsIdentity identity = new TlsOptions().identity(console.env(), console.directory(), _ -> {});
-    if (identity != null) {
-      TlsIdentity.useInProcess(identity);
-    }
-    TokenOption.useEnvironment(console);
-  }
-
-  private static TlsIdentity load(TlsFiles files, Consumer<String> log) throws ClusterException {
     try {
-      return TlsIdentity.load(files, log);
+      return TlsIdentity.load(new TlsFiles(shown, secret, trusted), log);
     } catch (IOException e) {
       throw ClusterException.local(
           String.valueOf(e.getMessage()), "check --tls-ca, --tls-cert and --tls-key");
     }
+  }
+
+  /// Uses the identity and the access token that the environment describes, if it describes any.
+  public static void useEnvironment(Console console) throws ClusterException {
+    Syntax unset = new Syntax();
+    TlsIdentity identity =
+        new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
+    if (identity != null) {
+      TlsIdentity.useInProcess(identity);
+    }
+    new TokenOption(unset).useInProcess(console);
   }
 
   private static @Nullable Path file(OptionSpec option, Map<String, String> env, Path directory)

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The file with an access token: `--token-file`, or the environment variable `RAFTCTL_TOKEN_FILE`.
@@ -20,12 +19,12 @@ public final class TokenOption {
   /// The maximum number of bytes kept. A token is shorter, even with a byte-order mark and blanks.
   private static final int BYTES_MAX = 1024;
 
-  private final OptionSpec file =
-      Options.option(
-          "--token-file", "FILE", "File with an access token; - reads a line of standard input.");
+  private final OptionSpec file;
 
-  public CommandSpec addTo(CommandSpec spec) {
-    return spec.addOption(file);
+  TokenOption(Syntax syntax) {
+    file =
+        syntax.option(
+            "--token-file", "FILE", "File with an access token; - reads a line of standard input.");
   }
 
   /// Sends the token in the file with all requests of this process from now on. Without a file,
@@ -52,11 +51,6 @@ public final class TokenOption {
           "'raftctl token create' prints one");
     }
     Tokens.useInProcess(token);
-  }
-
-  /// Uses the token in the file that `RAFTCTL_TOKEN_FILE` names, if it is set.
-  public static void useEnvironment(Console console) throws ClusterException {
-    new TokenOption().useInProcess(console);
   }
 
   private static String content(Console console, String name) throws IOException {

@@ -7,13 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.util.Properties;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `version`: prints the version.
-public final class VersionCommand implements Subcommand {
+public final class VersionCommand extends Subcommand {
   @Override
-  public CommandSpec spec() {
-    return Options.command("version", "Print the version and the commit.");
+  protected String help() {
+    return "Print the version and the commit.";
   }
 
   @Override

@@ -1,9 +1,9 @@
 /// The commands `node` and `version`, and the options and other parts that several commands share.
 ///
 /// A command builds its model in code and not by annotations, because reflection on annotations
-/// takes as long as the rest of a short command. So an option is a field: the command adds it to
-/// its model in [io.raftctl.cli.command.Subcommand#spec()] and reads its value in
-/// [io.raftctl.cli.command.Subcommand#run]. [io.raftctl.cli.command.ClientOptions] and
+/// takes as long as the rest of a short command. So an option is a field of the
+/// [io.raftctl.cli.command.Subcommand], which [io.raftctl.cli.command.Syntax] declares and
+/// [io.raftctl.cli.command.Options] reads. [io.raftctl.cli.command.ClientOptions] and
 /// [io.raftctl.cli.command.OutputOptions] are shared.
 ///
 /// Commands that send a single request load no class of gRPC.

@@ -2,7 +2,6 @@ package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
 import io.raftctl.cli.command.ForegroundNode;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Console;
@@ -17,34 +16,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `etcd`: runs a node with the flags and the environment variables of etcd.
 ///
 /// Standard output stays empty, as with etcd, except with `-o json` or `--version`. The log on
 /// standard error says when the node is ready, in the words for which scripts wait.
-public final class EtcdCommand implements Subcommand {
-  private final EtcdFlags flags = new EtcdFlags();
+public final class EtcdCommand extends Subcommand {
+  private final EtcdFlags flags = new EtcdFlags(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "etcd",
-            "Run one node of a cluster, with the flags of etcd 3.4.",
-            "",
-            "Environment variables set the same flags: ETCD_DATA_DIR for --data-dir, and so on.",
-            "docs/operate/as-etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop"
-                + " the node cleanly.",
-            "Exit codes: 2 wrong flags; 3 no member answers; 5 the cluster removed the node or"
-                + " does",
-            "not admit it; 6 a port, a file or the disk failed.",
-            "",
-            "Examples:",
-            "  raftctl etcd --name infra0 --data-dir /var/lib/etcd \\",
-            "    --listen-client-urls http://127.0.0.1:2379 \\",
-            "    --advertise-client-urls http://127.0.0.1:2379");
-    return flags.addTo(spec);
+  protected String help() {
+    return """
+    Run one node of a cluster, with the flags of etcd 3.4.
+
+    Environment variables set the same flags: ETCD_DATA_DIR for --data-dir, and so on.
+    docs/operate/as-etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop the \
+    node cleanly.
+    Exit codes: 2 wrong flags; 3 no member answers; 5 the cluster removed the node or does
+    not admit it; 6 a port, a file or the disk failed.
+
+    Examples:
+      raftctl etcd --name infra0 --data-dir /var/lib/etcd \\
+        --listen-client-urls http://127.0.0.1:2379 \\
+        --advertise-client-urls http://127.0.0.1:2379
+    """;
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.raftctl.cli.etcd;
 
-import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The flags of etcd 3.4.23, and the later ones for versions of TLS. Some have an effect, some are
@@ -147,9 +146,11 @@ final class EtcdFlags {
   /// Variables of etcd that do not set a flag.
   private static final List<String> OTHER_VARIABLES = List.of("ETCD_UNSUPPORTED_ARCH");
 
+  private final Syntax syntax;
   private final Map<String, OptionSpec> options = new LinkedHashMap<>();
 
-  EtcdFlags() {
+  EtcdFlags(Syntax syntax) {
+    this.syntax = syntax;
     use("name", "NAME", "Name of this member (default: default).");
     use("data-dir", "DIR", "Directory of its data (default: NAME.etcd).");
     use("listen-peer-urls", "URL", "Listen here for members (default: http://localhost:2380).");
@@ -170,23 +171,14 @@ final class EtcdFlags {
   }
 
   private void use(String flag, String label, String description) {
-    options.put(flag, Options.option("--" + flag, label, description));
+    options.put(flag, syntax.option("--" + flag, label, description));
   }
 
   private void hide(String flag) {
     options.put(
         flag,
-        OptionSpec.builder("--" + flag)
-            .type(String.class)
-            .paramLabel("VALUE")
-            .hidden(true)
-            .description("See docs/operate/as-etcd.md.")
-            .build());
-  }
-
-  CommandSpec addTo(CommandSpec spec) {
-    options.values().forEach(spec::addOption);
-    return spec;
+        syntax.add(
+            OptionSpec.builder("--" + flag).type(String.class).paramLabel("VALUE").hidden(true)));
   }
 
   /// Converts arguments to the form that our parser expects. The flags of etcd follow the rules of

@@ -14,52 +14,45 @@ import io.raftctl.events.EventParser;
 import io.raftctl.page.explanation.ExplainedRun;
 import java.io.IOException;
 import java.util.List;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `explain`: explains the state of the cluster, its leader, a node, an entry or a request.
-public final class ExplainCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class ExplainCommand extends Subcommand {
   private final PositionalParamSpec subject =
-      Options.choice("SUBJECT", Subject.WORDS, "the whole cluster");
+      syntax.choice("SUBJECT", Subject.WORDS, "the whole cluster");
   private final PositionalParamSpec name =
-      Options.parameter("1", "0..1", "ID", "The id of the node or request, or the index.");
+      syntax.parameter("1", "0..1", "ID", "The id of the node or request, or the index.");
   private final OptionSpec from =
-      Options.file(
+      syntax.file(
           "--from", "PAGE", "Explain a recorded run: an HTML file that --page has written.");
   private final OptionSpec at =
-      OptionSpec.builder("--at")
-          .type(Long.class)
-          .converters((ITypeConverter<Long>) RunTime::parse)
-          .paramLabel("TIME")
-          .description(
-              "With --from: the time in the recorded run, as 450ms or 12.3s (default: its end).")
-          .build();
+      syntax.parsed(
+          "--at",
+          "TIME",
+          "With --from: the time in the recorded run, as 450ms or 12.3s (default: its end).",
+          RunTime::parse);
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "explain",
-            "Explain the state of the cluster by the rules of Raft.",
-            "",
-            "  leader      why a node leads, or why none does",
-            "  node ID     the role of a node, and its last votes and refusals",
-            "  index N     whether the entry is committed, and why not",
-            "  request ID  whether a request was applied; exit codes as for 'outcome'",
-            "",
-            "In a recorded run, the ID of a request is its number: 1, 2 and so on.",
-            "The exit code then does not show whether the request was applied.",
-            "",
-            "Examples:",
-            "  raftctl explain",
-            "  raftctl explain node 2",
-            "  raftctl scenario run stale-leader --page run.html",
-            "  raftctl explain index 4 --from run.html --at 1.2s");
-    spec.addPositional(subject).addPositional(name).addOption(from).addOption(at);
-    return client.addTo(spec);
+  protected String help() {
+    return """
+    Explain the state of the cluster by the rules of Raft.
+
+      leader      why a node leads, or why none does
+      node ID     the role of a node, and its last votes and refusals
+      index N     whether the entry is committed, and why not
+      request ID  whether a request was applied; exit codes as for 'outcome'
+
+    In a recorded run, the ID of a request is its number: 1, 2 and so on.
+    The exit code then does not show whether the request was applied.
+
+    Examples:
+      raftctl explain
+      raftctl explain node 2
+      raftctl scenario run stale-leader --page run.html
+      raftctl explain index 4 --from run.html --at 1.2s
+    """;
   }
 
   @Override

@@ -19,13 +19,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `local-cluster`: starts a cluster with a prompt, or acts on an existing one.
-public final class LocalClusterCommand implements Subcommand {
+public final class LocalClusterCommand extends Subcommand {
   /// The folder for clusters without `--data`, below the current directory.
   static final String DATA_FOLDER = "raftctl-data";
 
@@ -36,45 +34,43 @@ public final class LocalClusterCommand implements Subcommand {
 
   private final Function<Report, CommandLine> commandLine;
   private final OptionSpec nodes =
-      number("-n", "--nodes", "N", "Number of nodes at the first start (default: 3).");
+      syntax.integer("-n,--nodes", "N", "Number of nodes at the first start (default: 3).");
   private final OptionSpec name =
-      Options.option("--name", "NAME", "Name of the cluster (default: local).");
+      syntax.option("--name", "NAME", "Name of the cluster (default: local).");
   private final OptionSpec data =
-      Options.dataDirectory(
+      syntax.dataDirectory(
           "--data", "Directory of the data and logs (default: ./raftctl-data/NAME).");
   private final OptionSpec ephemeral =
-      Options.flag("--ephemeral", "Use a temporary directory, and delete it at the end.");
+      syntax.flag("--ephemeral", "Use a temporary directory, and delete it at the end.");
   private final OptionSpec basePort =
-      number(
-          null,
+      syntax.integer(
           "--base-port",
           "P",
           "Node 1 uses the ports P and P+1000 (HTTP), node 2 the next ones"
               + " (default: $RAFTCTL_BASE_PORT, else 7001 or the next free ports).");
   private final OptionSpec slow =
-      number(
-          null,
+      syntax.integer(
           "--slow",
           "N",
           "Let everything take N times as long, up to 50, so that people can follow. With 20, a"
               + " message takes 0.2s.");
   private final OptionSpec tls =
-      Options.flag("--tls", "Use TLS, with certificates that are made for this cluster.");
+      syntax.flag("--tls", "Use TLS, with certificates that are made for this cluster.");
   private final OptionSpec restore =
-      Options.file("--restore", "FILE", "Start from a snapshot; see 'raftctl snapshot'.");
-  private final RestoreFlags changes = new RestoreFlags();
+      syntax.file("--restore", "FILE", "Start from a snapshot; see 'raftctl snapshot'.");
+  private final RestoreFlags changes = new RestoreFlags(syntax);
   private final ProgramOptions program =
-      new ProgramOptions("that of the last start, else $RAFTCTL_EXEC, else the built-in store");
+      new ProgramOptions(
+          syntax, "that of the last start, else $RAFTCTL_EXEC, else the built-in store");
   private final OptionSpec script =
-      Options.file("--script", "FILE", "Run the lines of this file; - is standard input.");
-  private final OptionSpec detach =
-      Options.flag("--detach", "Start the cluster in the background.");
+      syntax.file("--script", "FILE", "Run the lines of this file; - is standard input.");
+  private final OptionSpec detach = syntax.flag("--detach", "Start the cluster in the background.");
   private final OptionSpec open =
-      Options.flag("--open", "Open the live page of the cluster in a browser.");
+      syntax.flag("--open", "Open the live page of the cluster in a browser.");
   private final PositionalParamSpec action =
-      Options.choice("ACTION", ClusterActions.NAMES, "start a cluster");
+      syntax.choice("ACTION", ClusterActions.NAMES, "start a cluster");
   private final PositionalParamSpec target =
-      Options.name(
+      syntax.name(
           "1",
           "0..1",
           "CLUSTER",
@@ -86,31 +82,24 @@ public final class LocalClusterCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "local-cluster",
-            "Start a cluster of node processes on this machine.",
-            "",
-            "  ls              list the local clusters",
-            "  attach CLUSTER  open a prompt for a cluster in the background",
-            "  stop CLUSTER    stop its nodes, and keep its data",
-            "  rm CLUSTER      delete the data of a stopped cluster",
-            "",
-            "On a terminal, a prompt opens. Otherwise the lines of standard input are run until"
-                + " one",
-            "fails. The cluster stops at the end of the input. The next start uses its data again.",
-            "",
-            "Examples:",
-            "  raftctl local-cluster",
-            "  raftctl local-cluster --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'",
-            "  printf 'kill leader\\nwait leader\\nstatus\\n' | raftctl local-cluster -n 5",
-            "  raftctl local-cluster --detach --name demo && raftctl local-cluster stop demo");
-    spec.addOption(nodes).addOption(name).addOption(data).addOption(ephemeral);
-    spec.addOption(basePort).addOption(slow).addOption(tls).addOption(restore);
-    program.addTo(changes.addTo(spec));
-    spec.addOption(script).addOption(detach).addOption(open);
-    return spec.addPositional(action).addPositional(target);
+  protected String help() {
+    return """
+    Start a cluster of node processes on this machine.
+
+      ls              list the local clusters
+      attach CLUSTER  open a prompt for a cluster in the background
+      stop CLUSTER    stop its nodes, and keep its data
+      rm CLUSTER      delete the data of a stopped cluster
+
+    On a terminal, a prompt opens. Otherwise the lines of standard input are run until one
+    fails. The cluster stops at the end of the input. The next start uses its data again.
+
+    Examples:
+      raftctl local-cluster
+      raftctl local-cluster --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'
+      printf 'kill leader\\nwait leader\\nstatus\\n' | raftctl local-cluster -n 5
+      raftctl local-cluster --detach --name demo && raftctl local-cluster stop demo
+    """;
   }
 
   @Override
@@ -127,27 +116,27 @@ public final class LocalClusterCommand implements Subcommand {
       return start(registry, report);
     }
     ClusterActions actions =
-        new ClusterActions(registry, session(report), text(script), target.getValue());
+        new ClusterActions(registry, session(report), script.getValue(), target.getValue());
     return actions.run(chosen, report);
   }
 
   private ExitCode start(ClusterRegistry registry, Report report)
       throws ClusterException, IOException {
-    if (given(detach) && text(script) != null) {
+    if (Options.isSet(detach) && script.getValue() != null) {
       throw ClusterException.usage(
           "--detach and --script cannot be combined",
           "run the script with 'local-cluster attach --script'");
     }
     for (OptionSpec option : changes.all()) {
-      if (given(option) && text(restore) == null) {
+      if (Options.isSet(option) && restore.getValue() == null) {
         throw ClusterException.usage(option.longestName() + " needs --restore", "name a snapshot");
       }
     }
     ClusterSession session = session(report);
-    if (given(detach)) {
+    if (Options.isSet(detach)) {
       return session.detach(plan(report.console()), registry, preparation(report));
     }
-    ClusterSession.Input input = session.open(text(script));
+    ClusterSession.Input input = session.open(script.getValue());
     LocalCluster cluster =
         LocalCluster.start(
             plan(report.console()), registry, JavaNodeProgram.small(), preparation(report));
@@ -155,9 +144,9 @@ public final class LocalClusterCommand implements Subcommand {
   }
 
   private ClusterPlan plan(Console console) throws ClusterException {
-    String called = text(name) == null ? DEFAULT_NAME : String.valueOf(text(name));
-    String place = text(data);
-    if (place != null && given(ephemeral)) {
+    String called = Options.valueOr(name, DEFAULT_NAME);
+    String place = data.getValue();
+    if (place != null && Options.isSet(ephemeral)) {
       throw ClusterException.usage(
           "--data and --ephemeral cannot be combined", "leave out one of them");
     }
@@ -170,12 +159,12 @@ public final class LocalClusterCommand implements Subcommand {
                     : console.directory().resolve(Path.of(place))),
             number(nodes),
             number(basePort),
-            given(ephemeral),
-            given(detach),
-            number(slow).orElse(1),
+            Options.isSet(ephemeral),
+            Options.isSet(detach),
+            Options.valueOr(slow, 1),
             OptionalInt.empty());
     plan.check();
-    if (given(ephemeral)) {
+    if (Options.isSet(ephemeral)) {
       program.check(console.env());
       return plan.in(ClusterDirectory.temporary(called));
     }
@@ -185,7 +174,7 @@ public final class LocalClusterCommand implements Subcommand {
 
   private LocalCluster.Preparation preparation(Report report) {
     Console console = report.console();
-    String file = text(restore);
+    String file = restore.getValue();
     LocalCluster.Preparation state =
         file == null
             ? LocalCluster.Preparation.NONE
@@ -194,14 +183,14 @@ public final class LocalClusterCommand implements Subcommand {
     return cluster -> {
       state.prepare(cluster);
       program.preparation(console.env()).prepare(cluster);
-      if (given(tls)) {
+      if (Options.isSet(tls)) {
         new ClusterCertificates(cluster.directory()).create();
       }
     };
   }
 
   private ClusterSession session(Report report) {
-    return new ClusterSession(report, commandLine, given(open));
+    return new ClusterSession(report, commandLine, Options.isSet(open));
   }
 
   private void refuseUnusedOptions(String chosen) throws ClusterException {
@@ -215,27 +204,8 @@ public final class LocalClusterCommand implements Subcommand {
     }
   }
 
-  static OptionSpec number(
-      @Nullable String shortName, String longName, String label, String description) {
-    String[] names =
-        shortName == null ? new String[] {longName} : new String[] {shortName, longName};
-    return OptionSpec.builder(names)
-        .type(Integer.class)
-        .paramLabel(label)
-        .description(description)
-        .build();
-  }
-
   static OptionalInt number(OptionSpec option) {
     Integer value = option.getValue();
     return value == null ? OptionalInt.empty() : OptionalInt.of(value);
-  }
-
-  private static @Nullable String text(OptionSpec option) {
-    return option.getValue();
-  }
-
-  private static boolean given(OptionSpec flag) {
-    return Boolean.TRUE.equals(flag.getValue());
   }
 }

@@ -1,13 +1,13 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.ClusterDirectory;
 import io.raftctl.cluster.LocalCluster;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `--exec` and `--exec-protocol`: the program that is the state machine of each node.
@@ -15,25 +15,22 @@ final class ProgramOptions {
   private static final List<String> PROTOCOLS = List.of("lines", "jsonl");
 
   private final OptionSpec exec;
-  private final OptionSpec protocol =
-      Options.option(
-          "--exec-protocol",
-          "NAME",
-          PROTOCOLS,
-          "Protocol of that program: lines or jsonl (default: lines).");
+  private final OptionSpec protocol;
 
   /// @param standard the default program, as the help describes it
-  ProgramOptions(String standard) {
+  ProgramOptions(Syntax syntax, String standard) {
     exec =
-        Options.option(
+        syntax.option(
             "--exec",
             "CMD",
             "State machine program of each node (default: %s); see docs/use/exec.md."
                 .formatted(standard));
-  }
-
-  void addTo(CommandSpec spec) {
-    spec.addOption(exec).addOption(protocol);
+    protocol =
+        syntax.option(
+            "--exec-protocol",
+            "NAME",
+            PROTOCOLS,
+            "Protocol of that program: lines or jsonl (default: lines).");
   }
 
   OptionSpec[] all() {

@@ -22,14 +22,13 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `with-cluster`: runs a command, such as a test, with a temporary cluster.
 ///
 /// The command has the streams of this process. The cluster ends after the command, also if this
 /// process gets a signal.
-public final class WithClusterCommand implements Subcommand {
+public final class WithClusterCommand extends Subcommand {
   /// Variables of `etcdctl` that the user may have set for another cluster. With them, it would use
   /// TLS, log in, or look up other endpoints.
   private static final List<String> ETCDCTL_VARIABLES =
@@ -42,14 +41,14 @@ public final class WithClusterCommand implements Subcommand {
           "ETCDCTL_DISCOVERY_SRV");
 
   private final IntConsumer exit;
-  private final ChildCommand command = new ChildCommand(0, "The command to run, after --.");
+  private final ChildCommand command = new ChildCommand(syntax, 0, "The command to run, after --.");
   private final OptionSpec nodes =
-      LocalClusterCommand.number("-n", "--nodes", "N", "Number of nodes (default: 3).");
+      syntax.integer("-n,--nodes", "N", "Number of nodes (default: 3).");
   private final OptionSpec keep =
-      Options.flag(
+      syntax.flag(
           "--keep-on-failure",
           "Keep the data and logs of the nodes if the command fails, and print where they are.");
-  private final ProgramOptions program = new ProgramOptions("the built-in store");
+  private final ProgramOptions program = new ProgramOptions(syntax, "the built-in store");
 
   /// @param exit ends this process with the exit code of the command
   public WithClusterCommand(IntConsumer exit) {
@@ -57,23 +56,18 @@ public final class WithClusterCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "with-cluster",
-            "Run a command with a cluster of its own.",
-            "",
-            "Starts nodes on free ports of this machine, runs the command, and removes the nodes"
-                + " and",
-            "their data. The exit code is that of the command. The command finds the nodes in",
-            "RAFTCTL_ENDPOINTS and ETCDCTL_ENDPOINTS, as HOST:PORT,HOST:PORT,…",
-            "",
-            "Examples:",
-            "  raftctl with-cluster -- sh -c 'raftctl put k v && raftctl get k'",
-            "  raftctl with-cluster -n 1 --keep-on-failure -- env");
-    spec.addOption(nodes).addOption(keep);
-    program.addTo(spec);
-    return spec.addPositional(command.parameter());
+  protected String help() {
+    return """
+    Run a command with a cluster of its own.
+
+    Starts nodes on free ports of this machine, runs the command, and removes the nodes and
+    their data. The exit code is that of the command. The command finds the nodes in
+    RAFTCTL_ENDPOINTS and ETCDCTL_ENDPOINTS, as HOST:PORT,HOST:PORT,…
+
+    Examples:
+      raftctl with-cluster -- sh -c 'raftctl put k v && raftctl get k'
+      raftctl with-cluster -n 1 --keep-on-failure -- env
+    """;
   }
 
   @Override
@@ -125,7 +119,7 @@ public final class WithClusterCommand implements Subcommand {
       return CommandRun.exitCode(e);
     }
     int code = run.awaitEnd(); // After a signal, its children may still use the cluster.
-    if (code != 0 && Boolean.TRUE.equals(keep.getValue())) {
+    if (code != 0 && Options.isSet(keep)) {
       cluster.keep();
       report.failed(
           "the command failed with exit code " + code,

@@ -9,64 +9,56 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `log`: prints the committed commands of one node; with an action, prints, checks or compares the
 /// logs of running nodes and data directories.
-public final class LogCommand implements Subcommand {
+public final class LogCommand extends Subcommand {
   private static final String DUMP = "dump";
   private static final String VERIFY = "verify";
   private static final String DIFF = "diff";
 
-  private final ClientOptions client = ClientOptions.ofEndlessCommand();
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of(DUMP, VERIFY, DIFF), "print the committed commands");
+      syntax.choice("ACTION", List.of(DUMP, VERIFY, DIFF), "print the committed commands");
   private final PositionalParamSpec sources =
-      Options.name(
+      syntax.name(
           "1..*", "0..*", "SOURCE", "A data directory, or a running node: its id or HOST:PORT.");
   private final OptionSpec from =
-      OptionSpec.builder("--from")
-          .type(Long.class)
-          .paramLabel("N")
-          .description("The first index to print (default: the first in the log).")
-          .build();
+      syntax.longInteger(
+          "--from", "N", "The first index to print (default: the first in the log).");
   private final OptionSpec node =
-      Options.option(
+      syntax.option(
           "--node",
           "NODE",
           "The node to read: an id, leader or follower (default: the most up-to-date).");
-  private final OptionSpec follow = Options.flag("--follow", "Wait for new commands until Ctrl-C.");
+  private final OptionSpec follow = syntax.flag("--follow", "Wait for new commands until Ctrl-C.");
   private final OptionSpec all =
-      Options.flag(
+      syntax.flag(
           "--all", "Also show no-op and configuration entries; with dump, overwritten ones.");
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "log",
-            "Print the committed commands, or check and compare logs.",
-            "",
-            "  dump SOURCE       print all entries, in a directory also uncommitted ones",
-            "  verify SOURCE...  check every byte; exit code 1: a log is damaged",
-            "  diff SOURCE...    find the first difference; exit code 1: committed entries differ",
-            "",
-            "(not applied) marks commands that were not run, such as repeated ones.",
-            "",
-            "Directories are only read. If a node uses one, its log may grow meanwhile.",
-            "",
-            "Examples:",
-            "  raftctl log --from 100",
-            "  raftctl log --node 2 --follow",
-            "  raftctl log -o json | jq -r .command",
-            "  raftctl log dump raftctl-data/1 --from 100",
-            "  raftctl log verify raftctl-data/1",
-            "  raftctl log diff raftctl-data/1 127.0.0.1:8082");
-    spec.addPositional(action).addPositional(sources);
-    spec.addOption(from).addOption(node).addOption(follow).addOption(all);
-    return client.addTo(spec);
+  protected String help() {
+    return """
+    Print the committed commands, or check and compare logs.
+
+      dump SOURCE       print all entries, in a directory also uncommitted ones
+      verify SOURCE...  check every byte; exit code 1: a log is damaged
+      diff SOURCE...    find the first difference; exit code 1: committed entries differ
+
+    (not applied) marks commands that were not run, such as repeated ones.
+
+    Directories are only read. If a node uses one, its log may grow meanwhile.
+
+    Examples:
+      raftctl log --from 100
+      raftctl log --node 2 --follow
+      raftctl log -o json | jq -r .command
+      raftctl log dump raftctl-data/1 --from 100
+      raftctl log verify raftctl-data/1
+      raftctl log diff raftctl-data/1 127.0.0.1:8082
+    """;
   }
 
   @Override
@@ -81,18 +73,17 @@ public final class LogCommand implements Subcommand {
     }
     AdminClient cluster = client.admin(report.console());
     if (wanted == null) {
-      return new CommittedCommands(cluster, isSet(all), report)
-          .print(node.getValue(), first, isSet(follow));
+      return new CommittedCommands(cluster, Options.isSet(all), report)
+          .print(node.getValue(), first, Options.isSet(follow));
     }
-    List<String> given = sources.getValue();
-    List<String> words =
-        LogSource.each(given == null ? List.of() : given, cluster, report.console());
+
+    List<String> words = LogSource.each(Options.all(sources), cluster, report.console());
     String mistake = mistake(wanted, words);
     if (!mistake.isEmpty()) {
       return report.misused(mistake, "see 'raftctl log --help'");
     }
     return switch (wanted) {
-      case DUMP -> new LogDump(cluster, isSet(all), report).print(words.getFirst(), first);
+      case DUMP -> new LogDump(cluster, Options.isSet(all), report).print(words.getFirst(), first);
       case VERIFY -> new LogVerify(cluster, report).verify(words);
       default -> new LogDiff(cluster, report).diff(words, first == null ? 1 : first);
     };
@@ -120,9 +111,5 @@ public final class LogCommand implements Subcommand {
       return "log diff needs two or more different directories or running nodes";
     }
     return "";
-  }
-
-  private static boolean isSet(OptionSpec flag) {
-    return Boolean.TRUE.equals(flag.getValue());
   }
 }

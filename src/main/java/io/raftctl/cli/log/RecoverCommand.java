@@ -24,54 +24,47 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `recover`: creates a new cluster from the data of one node, after a majority was lost.
-public final class RecoverCommand implements Subcommand {
+public final class RecoverCommand extends Subcommand {
   private static final LogOptions LOG =
       new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
 
   private final OptionSpec from =
-      Options.dataDirectory("--from", "The data directory of the remaining node; it is only read.");
-  private final OptionSpec as = Options.option("--as", "ID", "The new node's id.");
+      syntax.dataDirectory("--from", "The data directory of the remaining node; it is only read.");
+  private final OptionSpec as = syntax.option("--as", "ID", "The new node's id.");
   private final OptionSpec data =
-      Options.dataDirectory(
+      syntax.dataDirectory(
           "--data-dir", "The new node's empty data directory (default: raftctl-data/ID).");
   private final OptionSpec cluster =
-      Options.option(
+      syntax.option(
           "--cluster", "NAME", "The new cluster's name (default: derived from the old one).");
   private final OptionSpec giveUp =
-      OptionSpec.builder("--give-up")
-          .type(Long.class)
-          .paramLabel("N")
-          .description(
-              "Drop the damaged entry N and all later ones. Use it only if no other copy exists.")
-          .build();
+      syntax.longInteger(
+          "--give-up",
+          "N",
+          "Drop the damaged entry N and all later ones. Use it only if no other copy exists.");
   private final OptionSpec dryRun =
-      Options.flag("--dry-run", "Show what would be recovered, and write nothing.");
-  private final RestoreFlags changes = new RestoreFlags();
+      syntax.flag("--dry-run", "Show what would be recovered, and write nothing.");
+  private final RestoreFlags changes = new RestoreFlags(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "recover",
-            "Start a new cluster from one node's data if a majority is lost.",
-            "",
-            "Use it only if a majority of the nodes is lost for good. Entries that the remaining",
-            "node never received are lost. If several nodes remain, run it with --dry-run for",
-            "each, and choose the one with the highest last term; among equal terms, the one with",
-            "the highest last entry. Then run it once for each new node, with the same --from.",
-            "Exit code 6: a node uses the directory, or it is damaged.",
-            "",
-            "Examples:",
-            "  raftctl recover --from raftctl-data/2 --as 1 --dry-run",
-            "  raftctl recover --from saved/2 --as 1",
-            "  raftctl recover --from raftctl-data/2 --as 1 --data-dir new/1");
-    spec.addOption(from).addOption(as).addOption(data).addOption(cluster);
-    spec.addOption(giveUp).addOption(dryRun);
-    return changes.addTo(spec);
+  protected String help() {
+    return """
+    Start a new cluster from one node's data if a majority is lost.
+
+    Use it only if a majority of the nodes is lost for good. Entries that the remaining
+    node never received are lost. If several nodes remain, run it with --dry-run for
+    each, and choose the one with the highest last term; among equal terms, the one with
+    the highest last entry. Then run it once for each new node, with the same --from.
+    Exit code 6: a node uses the directory, or it is damaged.
+
+    Examples:
+      raftctl recover --from raftctl-data/2 --as 1 --dry-run
+      raftctl recover --from saved/2 --as 1
+      raftctl recover --from raftctl-data/2 --as 1 --data-dir new/1
+    """;
   }
 
   /// The new node, and the data that it is made from.
@@ -92,7 +85,7 @@ public final class RecoverCommand implements Subcommand {
   public ExitCode run(Report report) throws ClusterException, IOException {
     String source = from.getValue();
     String node = as.getValue();
-    boolean dry = Boolean.TRUE.equals(dryRun.getValue());
+    boolean dry = Options.isSet(dryRun);
     String given = data.getValue();
     if (source == null || node == null) {
       return report.misused(

@@ -18,62 +18,52 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `block` and `unblock`: cut links between nodes, and restore them.
-public final class FaultsCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class FaultsCommand extends Subcommand {
+  private static final String BLOCK_HELP =
+      """
+      Cut off nodes from the others, or cut one direction of a link.
+
+      A blocked node still answers status and unblock. A restart unblocks it.
+      Exit code 5: the node runs without --faults.
+
+      Examples:
+        raftctl block leader
+        raftctl block --from 1 --to 2
+        raftctl block --from leader --to all
+      """;
+  private static final String UNBLOCK_HELP =
+      """
+      Reconnect blocked nodes, or one direction of a link.
+
+      Examples:
+        raftctl unblock 2
+        raftctl unblock --all
+        raftctl unblock --from 1 --to 2
+      """;
+
   private final boolean block;
   private final PositionalParamSpec nodes =
-      Options.parameter("0..*", "0..*", "NODE", "An id, leader, follower or all.");
-  private final OptionSpec from = Options.option("--from", "A", "The sending node of a link.");
-  private final OptionSpec to = Options.option("--to", "B", "The receiving node of a link.");
-  private final OptionSpec all = Options.flag("--all", "All nodes.");
+      syntax.parameter("0..*", "0..*", "NODE", "An id, leader, follower or all.");
+  private final OptionSpec from = syntax.option("--from", "A", "The sending node of a link.");
+  private final OptionSpec to = syntax.option("--to", "B", "The receiving node of a link.");
+  private final @Nullable OptionSpec all;
+  private final ClientOptions client;
 
-  private FaultsCommand(boolean block) {
+  /// @param block true for `block`, false for `unblock`
+  public FaultsCommand(boolean block) {
     this.block = block;
-  }
-
-  public static FaultsCommand block() {
-    return new FaultsCommand(true);
-  }
-
-  public static FaultsCommand unblock() {
-    return new FaultsCommand(false);
+    this.all = block ? null : syntax.flag("--all", "All nodes.");
+    this.client = new ClientOptions(syntax);
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec = block ? blockSpec() : unblockSpec();
-    spec.addPositional(nodes).addOption(from).addOption(to);
-    return client.addTo(block ? spec : spec.addOption(all));
-  }
-
-  private static CommandSpec blockSpec() {
-    return Options.command(
-        "block",
-        "Cut off nodes from the others, or cut one direction of a link.",
-        "",
-        "A blocked node still answers status and unblock. A restart unblocks it.",
-        "Exit code 5: the node runs without --faults.",
-        "",
-        "Examples:",
-        "  raftctl block leader",
-        "  raftctl block --from 1 --to 2",
-        "  raftctl block --from leader --to all");
-  }
-
-  private static CommandSpec unblockSpec() {
-    return Options.command(
-        "unblock",
-        "Reconnect blocked nodes, or one direction of a link.",
-        "",
-        "Examples:",
-        "  raftctl unblock 2",
-        "  raftctl unblock --all",
-        "  raftctl unblock --from 1 --to 2");
+  protected String help() {
+    return block ? BLOCK_HELP : UNBLOCK_HELP;
   }
 
   @Override
@@ -82,7 +72,7 @@ public final class FaultsCommand implements Subcommand {
     String sender = from.getValue();
     String receiver = to.getValue();
     boolean link = sender != null || receiver != null;
-    boolean twice = Options.isSet(all) && words.size() > 1;
+    boolean twice = isForAll() && words.size() > 1;
     if (link == !words.isEmpty() || (sender == null) != (receiver == null) || twice) {
       String name = block ? "block" : "unblock";
       String takes = block ? "nodes" : "nodes or --all";
@@ -111,9 +101,13 @@ public final class FaultsCommand implements Subcommand {
         : changes.end();
   }
 
+  private boolean isForAll() {
+    return all != null && Options.isSet(all);
+  }
+
   private List<String> words() {
     List<String> words = new ArrayList<>(Options.all(nodes));
-    if (Options.isSet(all)) {
+    if (isForAll()) {
       words.add("all");
     }
     return words;

@@ -3,7 +3,6 @@ package io.raftctl.cli.operator;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -13,32 +12,29 @@ import io.raftctl.client.NodeSelector;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `leader transfer`: makes another node the leader.
-public final class LeaderCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final PositionalParamSpec action = Options.choice("ACTION", List.of("transfer"), "");
+public final class LeaderCommand extends Subcommand {
+  private final PositionalParamSpec action = syntax.choice("ACTION", List.of("transfer"), "");
   private final PositionalParamSpec target =
-      Options.parameter(
+      syntax.parameter(
           "1", "0..1", "NODE", "The new leader: an id or follower (default: the most up-to-date).");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "leader",
-            "Transfer the leadership to another node.",
-            "",
-            "The leader first brings the new one up to date, and accepts no commands meanwhile. It",
-            "stays the leader if that fails. A leader that is stopped with SIGTERM transfers the",
-            "leadership, too. Exit code 1: a node other than NODE leads now.",
-            "",
-            "Examples:",
-            "  raftctl leader transfer",
-            "  raftctl leader transfer 2");
-    return client.addTo(spec.addPositional(action).addPositional(target));
+  protected String help() {
+    return """
+    Transfer the leadership to another node.
+
+    The leader first brings the new one up to date, and accepts no commands meanwhile. It
+    stays the leader if that fails. A leader that is stopped with SIGTERM transfers the
+    leadership, too. Exit code 1: a node other than NODE leads now.
+
+    Examples:
+      raftctl leader transfer
+      raftctl leader transfer 2
+    """;
   }
 
   @Override

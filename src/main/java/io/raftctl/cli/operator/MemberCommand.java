@@ -18,42 +18,39 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `member`: shows and changes the members of the cluster.
-public final class MemberCommand implements Subcommand {
+public final class MemberCommand extends Subcommand {
   private static final List<String> ACTIONS = List.of("ls", "add", "promote", "remove", "replace");
 
-  private final ClientOptions client = new ClientOptions();
-  private final PositionalParamSpec action = Options.choice("ACTION", ACTIONS, "");
+  private final PositionalParamSpec action = syntax.choice("ACTION", ACTIONS, "");
   private final PositionalParamSpec nodes =
-      Options.name(
+      syntax.name(
           "1..*", "0..*", "NODE", "An id, leader, follower or all; a new node is ID=HOST:PORT.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "member",
-            "Show or change the members of the cluster.",
-            "",
-            "  ls                            show the members",
-            "  add ID=HOST:PORT...           add learners, which do not vote, or change addresses",
-            "  promote ID...                 let learners vote once they have caught up",
-            "  remove ID...                  remove members for good; their ids are not used again",
-            "  replace OLD ID=HOST:PORT      add a learner, then let it vote in the place of OLD",
-            "",
-            "Several nodes are changed in one step. A change is retried until --timeout is over.",
-            "Exit codes: 3 not done, try again; 4 unknown, repeating it is safe; 5 refused.",
-            "",
-            "Examples:",
-            "  raftctl member ls",
-            "  raftctl member add 4=10.0.0.4:8080 5=10.0.0.5:8080",
-            "  raftctl member promote 4 5",
-            "  raftctl member remove 2",
-            "  raftctl member replace 2 6=10.0.0.6:8080 --timeout 60s");
-    return client.addTo(spec.addPositional(action).addPositional(nodes));
+  protected String help() {
+    return """
+    Show or change the members of the cluster.
+
+      ls                            show the members
+      add ID=HOST:PORT...           add learners, which do not vote, or change addresses
+      promote ID...                 let learners vote once they have caught up
+      remove ID...                  remove members for good; their ids are not used again
+      replace OLD ID=HOST:PORT      add a learner, then let it vote in the place of OLD
+
+    Several nodes are changed in one step. A change is retried until --timeout is over.
+    Exit codes: 3 not done, try again; 4 unknown, repeating it is safe; 5 refused.
+
+    Examples:
+      raftctl member ls
+      raftctl member add 4=10.0.0.4:8080 5=10.0.0.5:8080
+      raftctl member promote 4 5
+      raftctl member remove 2
+      raftctl member replace 2 6=10.0.0.6:8080 --timeout 60s
+    """;
   }
 
   @Override

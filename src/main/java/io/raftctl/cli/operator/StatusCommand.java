@@ -18,11 +18,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `status`: shows the cluster, with one row for each node.
-public final class StatusCommand implements Subcommand {
+public final class StatusCommand extends Subcommand {
   /// Moves the cursor to the top and clears the screen.
   private static final String REPAINT = "\033[H\033[J";
 
@@ -44,32 +43,29 @@ public final class StatusCommand implements Subcommand {
           "blocked",
           "reachable");
 
-  private final ClientOptions client = new ClientOptions();
-  private final OptionSpec watch = Options.flag("--watch", "Refresh until Ctrl-C.");
+  private final OptionSpec watch = syntax.flag("--watch", "Refresh until Ctrl-C.");
   private final OptionSpec interval =
-      Options.duration("--interval", "1s", "Time between two refreshes (default: 1s).");
+      syntax.duration("--interval", "Time between two refreshes (default: 1s).");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "status",
-            "Show the nodes of the cluster.",
-            "",
-            "Exit code 1: there is no leader.",
-            "",
-            "Examples:",
-            "  raftctl status",
-            "  raftctl status --watch",
-            "  raftctl status -o json | jq -r .leader");
-    return client.addTo(spec.addOption(watch).addOption(interval));
+  protected String help() {
+    return """
+    Show the nodes of the cluster.
+
+    Exit code 1: there is no leader.
+
+    Examples:
+      raftctl status
+      raftctl status --watch
+      raftctl status -o json | jq -r .leader
+    """;
   }
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     AdminClient cluster = client.admin(report.console());
-    boolean watching = Options.isSet(watch);
-    return watching ? watch(cluster, report) : once(cluster, report);
+    return Options.isSet(watch) ? watch(cluster, report) : once(cluster, report);
   }
 
   private static ExitCode once(AdminClient cluster, Report report) throws ClusterException {
@@ -80,7 +76,7 @@ public final class StatusCommand implements Subcommand {
 
   /// Ends with the process, or when the output is closed.
   private ExitCode watch(AdminClient cluster, Report report) {
-    Duration pause = interval.getValue();
+    Duration pause = Options.valueOr(interval, Duration.ofSeconds(1));
     String repaint = !report.json() && onTerminal() ? REPAINT : "";
     while (!report.console().isClosed()) {
       try {

@@ -16,45 +16,37 @@ import io.raftctl.security.Tokens;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `token`: makes, shows and revokes access tokens.
-public final class TokenCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class TokenCommand extends Subcommand {
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of("create", "ls", "revoke"), "");
+      syntax.choice("ACTION", List.of("create", "ls", "revoke"), "");
   private final PositionalParamSpec ids =
-      Options.parameter("1..*", "0..*", "ID", "Ids of the tokens to revoke.");
+      syntax.parameter("1..*", "0..*", "ID", "Ids of the tokens to revoke.");
   private final OptionSpec roles =
-      Options.option(
+      syntax.option(
           "--role", "ROLE,...", ClientRole.texts(), "Roles: read, write, operate or break.");
   private final OptionSpec prefix =
-      Options.option("--prefix", "PREFIX", "Give access only to keys that begin with PREFIX.");
+      syntax.option("--prefix", "PREFIX", "Give access only to keys that begin with PREFIX.");
   private final OptionSpec name =
-      Options.option("--name", "NAME", "Purpose or owner, for lists and logs.");
+      syntax.option("--name", "NAME", "Purpose or owner, for lists and logs.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "token",
-            "Make, show or revoke access tokens.",
-            "",
-            "A token gives a client its permissions, as a certificate does. create prints the new",
-            "token, which is shown only this once. Clients send it with --token-file FILE.",
-            "",
-            "Examples:",
-            "  raftctl token create --role write --name backup >token",
-            "  raftctl put a 1 --token-file token",
-            "  raftctl token revoke 3f2a91bc");
-    return client.addTo(
-        spec.addPositional(action)
-            .addPositional(ids)
-            .addOption(roles)
-            .addOption(prefix)
-            .addOption(name));
+  protected String help() {
+    return """
+    Make, show or revoke access tokens.
+
+    A token gives a client its permissions, as a certificate does. create prints the new
+    token, which is shown only this once. Clients send it with --token-file FILE.
+
+    Examples:
+      raftctl token create --role write --name backup >token
+      raftctl put a 1 --token-file token
+      raftctl token revoke 3f2a91bc
+    """;
   }
 
   @Override
@@ -93,7 +85,10 @@ public final class TokenCommand implements Subcommand {
         cluster.createToken(
             hash,
             new TokenList.Token(
-                "", text(name), granted.stream().map(ClientRole::text).toList(), text(prefix)));
+                "",
+                Options.valueOr(name, ""),
+                granted.stream().map(ClientRole::text).toList(),
+                Options.valueOr(prefix, "")));
     TokenList.Token created =
         now.tokens().stream()
             .filter(it -> hash.startsWith(it.id()))
@@ -127,11 +122,6 @@ public final class TokenCommand implements Subcommand {
           unprinted + ", and may still be valid: " + e.problem().message(),
           "revoke it with 'raftctl token revoke " + id + "'");
     }
-  }
-
-  private static String text(OptionSpec option) {
-    String value = option.getValue();
-    return value == null ? "" : value;
   }
 
   private ExitCode revoke(List<String> words, Report report) throws ClusterException, IOException {

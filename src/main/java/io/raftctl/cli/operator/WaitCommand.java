@@ -8,7 +8,6 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -20,13 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `wait`: returns when the cluster has a leader, or when its nodes have caught up.
 ///
 /// The prompt of a local cluster has its own `wait`, which checks the processes of that cluster.
-public final class WaitCommand implements Subcommand {
+public final class WaitCommand extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /// The time limit of one status request, if that much is left. A distant node that waits for a
@@ -36,28 +34,26 @@ public final class WaitCommand implements Subcommand {
   private static final long PAUSE_MILLIS = 50;
   private static final Pattern INDEX = Pattern.compile("index:([0-9]{1,18})");
 
-  private final ClientOptions client = new ClientOptions(TIMEOUT);
   private final PositionalParamSpec condition =
-      Options.parameter("0", "1", "CONDITION", "leader, converged or index:N.");
+      syntax.parameter("0", "1", "CONDITION", "leader, converged or index:N.");
+  private final ClientOptions client = new ClientOptions(syntax, TIMEOUT, "the command");
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "wait",
-            "Wait until the cluster is ready.",
-            "",
-            "  leader     a node leads a majority",
-            "  converged  all nodes that answer have applied what the leader's log held when the",
-            "             wait began",
-            "  index:N    all nodes that answer have applied entry N",
-            "",
-            "Exit codes: 1 not within --timeout; 3 no node answers.",
-            "",
-            "Examples:",
-            "  raftctl wait leader",
-            "  raftctl wait converged --timeout 1m");
-    return client.addTo(spec.addPositional(condition));
+  protected String help() {
+    return """
+    Wait until the cluster is ready.
+
+      leader     a node leads a majority
+      converged  all nodes that answer have applied what the leader's log held when the
+                 wait began
+      index:N    all nodes that answer have applied entry N
+
+    Exit codes: 1 not within --timeout; 3 no node answers.
+
+    Examples:
+      raftctl wait leader
+      raftctl wait converged --timeout 1m
+    """;
   }
 
   @Override

@@ -25,24 +25,23 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `scenario`: runs scripts on a simulated cluster, or on processes.
-public final class ScenarioCommand implements Subcommand {
+public final class ScenarioCommand extends Subcommand {
   private final BiFunction<Report, List<String>, ExitCode> commandLine;
   private final OptionSpec processes =
-      Options.flag("--processes", "Run the script on node processes, not on simulated nodes.");
+      syntax.flag("--processes", "Run the script on node processes, not on simulated nodes.");
   private final OptionSpec trace =
-      Options.file("--trace", "FILE", "Write each event of the simulated cluster to a file.");
-  private final OptionSpec page = PageFile.option();
+      syntax.file("--trace", "FILE", "Write each event of the simulated cluster to a file.");
+  private final OptionSpec page = PageFile.option(syntax);
   private final OptionSpec pages =
-      Options.option("--pages", "DIR", "With ls: run all scenarios, and write a page of each.");
+      syntax.option("--pages", "DIR", "With ls: run all scenarios, and write a page of each.");
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of("run", "ls", "show"), "");
+      syntax.choice("ACTION", List.of("run", "ls", "show"), "");
   private final PositionalParamSpec script =
-      Options.name("1", "0..1", "FILE", "A file, - for standard input, or a name from 'ls'.");
+      syntax.name("1", "0..1", "FILE", "A file, - for standard input, or a name from 'ls'.");
 
   /// @param commandLine runs another command, like a shell
   public ScenarioCommand(BiFunction<Report, List<String>, ExitCode> commandLine) {
@@ -50,27 +49,23 @@ public final class ScenarioCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "scenario",
-            "Run a script on a simulated cluster.",
-            "",
-            "Scripts have most commands of the prompt of 'local-cluster'. A line like 'expect OK',",
-            "'expect not leader 3' or 'expect exit 4' checks the line before it. A failed check",
-            "ends the script with exit code 1, any other failed line with its own exit code.",
-            "The same script always gives the same run. docs/test/scenarios.md describes the"
-                + " language.",
-            "",
-            "Examples:",
-            "  raftctl scenario ls",
-            "  raftctl scenario ls --pages stories",
-            "  raftctl scenario run figure-8",
-            "  raftctl scenario run stale-leader --page stale-leader.html",
-            "  raftctl scenario show stale-leader > mine.raft; raftctl scenario run mine.raft",
-            "  raftctl scenario run members-and-partition --processes");
-    spec.addOption(processes).addOption(trace).addOption(page).addOption(pages);
-    return spec.addPositional(action).addPositional(script);
+  protected String help() {
+    return """
+    Run a script on a simulated cluster.
+
+    Scripts have most commands of the prompt of 'local-cluster'. A line like 'expect OK',
+    'expect not leader 3' or 'expect exit 4' checks the line before it. A failed check
+    ends the script with exit code 1, any other failed line with its own exit code.
+    The same script always gives the same run. docs/test/scenarios.md describes the language.
+
+    Examples:
+      raftctl scenario ls
+      raftctl scenario ls --pages stories
+      raftctl scenario run figure-8
+      raftctl scenario run stale-leader --page stale-leader.html
+      raftctl scenario show stale-leader > mine.raft; raftctl scenario run mine.raft
+      raftctl scenario run members-and-partition --processes
+    """;
   }
 
   @Override
@@ -143,7 +138,7 @@ public final class ScenarioCommand implements Subcommand {
 
   private ExitCode play(String name, String text, Report report)
       throws ClusterException, IOException {
-    if (Boolean.TRUE.equals(processes.getValue())) {
+    if (Options.isSet(processes)) {
       for (OptionSpec simulated : List.of(trace, page)) {
         if (simulated.getValue() != null) {
           return report.misused(

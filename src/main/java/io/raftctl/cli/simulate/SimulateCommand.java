@@ -22,12 +22,10 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `simulate`: tests real nodes on simulated disks, networks and clocks, one seed after another.
-public final class SimulateCommand implements Subcommand {
+public final class SimulateCommand extends Subcommand {
   /// Runs one seed, or throws a [SimulationFailure].
   interface SeedRunner {
     Simulation.Report run(long seed, RunOptions choice, RunObservers observers);
@@ -53,28 +51,26 @@ public final class SimulateCommand implements Subcommand {
   private final OptionSpec seeds =
       number("--seeds", "N", 1, SEEDS_MAX, "Run seeds 1 to N (default: " + SEEDS + ").");
   private final OptionSpec time =
-      Options.duration(
+      syntax.duration(
           "--time",
           "Run seeds for this time, at most " + TIME_MAX + ".",
           text -> Durations.parse(text, TIME_MAX));
   private final OptionSpec nodes =
       number("--nodes", "N", 1, RunOptions.NODES_MAX, "Number of nodes, 1 to 7 (default: random).");
   private final OptionSpec nemesis =
-      OptionSpec.builder("--nemesis")
-          .type(RunOptions.class)
-          .converters(
-              (ITypeConverter<RunOptions>) text -> new RunOptions(0, RunOptions.faults(text)))
-          .paramLabel("NAME,...")
-          .completionCandidates(List.of(NamedFault.words().split(",")))
-          .description("Faults to inject into every run (default: random).")
-          .build();
+      syntax.parsed(
+          "--nemesis",
+          "NAME,...",
+          List.of(NamedFault.words().split(",")),
+          "Faults to inject into every run (default: random).",
+          text -> new RunOptions(0, RunOptions.faults(text)));
   private final OptionSpec shrink =
-      Options.flag("--shrink", "Reduce a failed run to a short scenario.");
+      syntax.flag("--shrink", "Reduce a failed run to a short scenario.");
   private final OptionSpec trace =
-      Options.file("--trace", "FILE", "Write all events of a single seed.");
+      syntax.file("--trace", "FILE", "Write all events of a single seed.");
   private final OptionSpec history =
-      Options.file("--history", "FILE", "Write the clients' operations, for 'raftctl check'.");
-  private final OptionSpec page = PageFile.option();
+      syntax.file("--history", "FILE", "Write the clients' operations, for 'raftctl check'.");
+  private final OptionSpec page = PageFile.option(syntax);
   private final SeedRunner runner;
   private final Shrinking shrinking;
 
@@ -87,14 +83,8 @@ public final class SimulateCommand implements Subcommand {
     this.shrinking = shrinking;
   }
 
-  private static OptionSpec number(
-      String name, String label, long min, long max, String description) {
-    return OptionSpec.builder(name)
-        .type(Long.class)
-        .converters((ITypeConverter<Long>) text -> number(name, text, min, max))
-        .paramLabel(label)
-        .description(description)
-        .build();
+  private OptionSpec number(String name, String label, long min, long max, String description) {
+    return syntax.parsed(name, label, description, text -> number(name, text, min, max));
   }
 
   private static long number(String name, String text, long min, long max) {
@@ -112,37 +102,31 @@ public final class SimulateCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "simulate",
-            "Test the code of a node on simulated disks, networks and clocks.",
-            "",
-            "Each seed determines a cluster and its faults. If a seed reveals an error, such as a",
-            "lost write, the run stops with exit code 1, and prints the command that repeats it.",
-            "Faults for --nemesis:",
-            "",
-            "  partition         blocked links in many patterns",
-            "  flapping-leader   the leader is cut off again and again",
-            "  slow-disk         disks that are slow or hang",
-            "  full-disk         disks that are full for a while",
-            "  crash-storm       many crashes in a short time",
-            "  clock-jump        clocks that jump ahead",
-            "  membership-churn  members that join, leave and change roles",
-            "  lost-disk         a node that returns with an empty disk",
-            "  bit-rot           disks whose data are damaged in a power failure",
-            "  all               all of these, and more",
-            "  none              no fault",
-            "",
-            "Examples:",
-            "  raftctl simulate --time 10m --nodes 5 --nemesis partition,crash-storm",
-            "  raftctl simulate --seed 11 --trace trace.txt --history history.jsonl",
-            "  raftctl simulate --seed 11 --nodes 5 --page seed-11.html");
-    for (OptionSpec option :
-        List.of(seed, seeds, time, nodes, nemesis, shrink, trace, history, page)) {
-      spec.addOption(option);
-    }
-    return spec;
+  protected String help() {
+    return """
+    Test the code of a node on simulated disks, networks and clocks.
+
+    Each seed determines a cluster and its faults. If a seed reveals an error, such as a
+    lost write, the run stops with exit code 1, and prints the command that repeats it.
+    Faults for --nemesis:
+
+      partition         blocked links in many patterns
+      flapping-leader   the leader is cut off again and again
+      slow-disk         disks that are slow or hang
+      full-disk         disks that are full for a while
+      crash-storm       many crashes in a short time
+      clock-jump        clocks that jump ahead
+      membership-churn  members that join, leave and change roles
+      lost-disk         a node that returns with an empty disk
+      bit-rot           disks whose data are damaged in a power failure
+      all               all of these, and more
+      none              no fault
+
+    Examples:
+      raftctl simulate --time 10m --nodes 5 --nemesis partition,crash-storm
+      raftctl simulate --seed 11 --trace trace.txt --history history.jsonl
+      raftctl simulate --seed 11 --nodes 5 --page seed-11.html
+    """;
   }
 
   @Override
@@ -181,10 +165,10 @@ public final class SimulateCommand implements Subcommand {
   }
 
   private RunOptions choice() {
-    Long size = nodes.getValue();
+
     RunOptions faults = nemesis.getValue();
     return new RunOptions(
-        size == null ? 0 : Math.toIntExact(size), faults == null ? null : faults.faults());
+        Math.toIntExact(Options.valueOr(nodes, 0L)), faults == null ? null : faults.faults());
   }
 
   /// An interrupt ends the run after the current seed. A failure is reported nevertheless.
@@ -217,7 +201,7 @@ public final class SimulateCommand implements Subcommand {
         }
         progress.show(totals, to.elapsed());
       }
-      if (failure != null && Boolean.TRUE.equals(shrink.getValue())) {
+      if (failure != null && Options.isSet(shrink)) {
         shrunk = shrinking.shrink(failure, progress::show, Thread.currentThread()::isInterrupted);
       }
     }

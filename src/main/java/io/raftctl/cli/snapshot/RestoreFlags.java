@@ -1,19 +1,19 @@
 package io.raftctl.cli.snapshot;
 
 import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.storage.RestoreOptions;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The options of all commands that make a new cluster from the data of another one.
 public final class RestoreFlags {
-  private final OptionSpec keepRevision =
-      Options.flag("--keep-revision", "Do not raise the restored revision; fences may repeat.");
-  private final OptionSpec dropTokens =
-      Options.flag("--drop-tokens", "Revoke all restored access tokens.");
+  private final OptionSpec keepRevision;
+  private final OptionSpec dropTokens;
 
-  public CommandSpec addTo(CommandSpec spec) {
-    return spec.addOption(keepRevision).addOption(dropTokens);
+  public RestoreFlags(Syntax syntax) {
+    keepRevision =
+        syntax.flag("--keep-revision", "Do not raise the restored revision; fences may repeat.");
+    dropTokens = syntax.flag("--drop-tokens", "Revoke all restored access tokens.");
   }
 
   public OptionSpec[] all() {

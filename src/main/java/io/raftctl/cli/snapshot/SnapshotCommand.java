@@ -8,47 +8,41 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `snapshot`: saves a live cluster's state, and makes new clusters of it.
-public final class SnapshotCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class SnapshotCommand extends Subcommand {
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of("save", "restore", "verify", "ls"), "");
+      syntax.choice("ACTION", List.of("save", "restore", "verify", "ls"), "");
   private final PositionalParamSpec file =
-      Options.name("1", "0..1", "FILE", "The snapshot; - is standard input or output.");
+      syntax.name("1", "0..1", "FILE", "The snapshot; - is standard input or output.");
   private final OptionSpec data =
-      Options.dataDirectory("--data-dir", "For restore: the new node's empty data directory.");
-  private final OptionSpec id = Options.option("--id", "ID", "For restore: the new node's id.");
+      syntax.dataDirectory("--data-dir", "For restore: the new node's empty data directory.");
+  private final OptionSpec id = syntax.option("--id", "ID", "For restore: the new node's id.");
   private final OptionSpec cluster =
-      Options.option(
+      syntax.option(
           "--cluster", "NAME", "For restore: a name for the new cluster, other than the old one.");
-  private final RestoreFlags changes = new RestoreFlags();
+  private final RestoreFlags changes = new RestoreFlags(syntax);
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "snapshot",
-            "Save the state of a cluster, and start new clusters from it.",
-            "",
-            "  save FILE|-     save everything that is committed, while the cluster runs",
-            "  restore FILE|-  create the data directory of one node of a new cluster",
-            "  verify FILE|-   check every byte; exit code 1: the file is damaged",
-            "  ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)",
-            "",
-            "Examples:",
-            "  raftctl snapshot save backup.snap",
-            "  raftctl snapshot save - | ssh host 'cat >backup.snap'",
-            "  raftctl snapshot verify backup.snap",
-            "  raftctl snapshot restore backup.snap --cluster new --id 1 --data-dir new/1",
-            "  raftctl local-cluster --restore backup.snap --name copy");
-    spec.addPositional(action).addPositional(file);
-    spec.addOption(data).addOption(id).addOption(cluster);
-    return client.addTo(changes.addTo(spec));
+  protected String help() {
+    return """
+    Save the state of a cluster, and start new clusters from it.
+
+      save FILE|-     save everything that is committed, while the cluster runs
+      restore FILE|-  create the data directory of one node of a new cluster
+      verify FILE|-   check every byte; exit code 1: the file is damaged
+      ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)
+
+    Examples:
+      raftctl snapshot save backup.snap
+      raftctl snapshot save - | ssh host 'cat >backup.snap'
+      raftctl snapshot verify backup.snap
+      raftctl snapshot restore backup.snap --cluster new --id 1 --data-dir new/1
+      raftctl local-cluster --restore backup.snap --name copy
+    """;
   }
 
   @Override
@@ -76,9 +70,9 @@ public final class SnapshotCommand implements Subcommand {
 
   private ExitCode restore(SnapshotFiles files, String name, Report report)
       throws ClusterException, IOException {
-    String directory = text(data);
-    String node = text(id);
-    String called = text(cluster);
+    String directory = data.getValue();
+    String node = id.getValue();
+    String called = cluster.getValue();
     if (directory == null || node == null || called == null) {
       return report.misused(
           "restore needs --data-dir, --id and --cluster",
@@ -87,9 +81,5 @@ public final class SnapshotCommand implements Subcommand {
               + " --cluster new --id 1 --data-dir new/1");
     }
     return files.restore(name, directory, node, called, changes.chosen());
-  }
-
-  private static @Nullable String text(OptionSpec option) {
-    return option.getValue();
   }
 }

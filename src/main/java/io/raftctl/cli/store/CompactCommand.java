@@ -10,28 +10,25 @@ import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `compact`: deletes old revisions.
-public final class CompactCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class CompactCommand extends Subcommand {
   private final PositionalParamSpec revision =
-      Options.parameter("0", "1", "REVISION", "The oldest revision to keep.");
+      syntax.parameter("0", "1", "REVISION", "The oldest revision to keep.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "compact",
-            "Delete the values that keys had before a revision.",
-            "",
-            "The current values stay. The store also forgets the oldest revisions by itself.",
-            "",
-            "Exit code 1: the revision does not exist, or was compacted before.",
-            "",
-            "Example: raftctl compact $(raftctl get greeting --revision 0 -o json | jq .revision)");
-    return client.addTo(spec.addPositional(revision));
+  protected String help() {
+    return """
+    Delete the values that keys had before a revision.
+
+    The current values stay. The store also forgets the oldest revisions by itself.
+
+    Exit code 1: the revision does not exist, or was compacted before.
+
+    Example: raftctl compact $(raftctl get greeting --revision 0 -o json | jq .revision)
+    """;
   }
 
   @Override

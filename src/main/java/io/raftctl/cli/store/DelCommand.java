@@ -17,30 +17,27 @@ import io.raftctl.store.keyspace.Result;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `del`: deletes a key, or all keys with a prefix.
-public final class DelCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final PositionalParamSpec key = Options.parameter("0", "1", "K", "The key.");
+public final class DelCommand extends Subcommand {
+  private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final OptionSpec prefix =
-      Options.flag("--prefix", "Delete all keys that start with K, and print their number.");
+      syntax.flag("--prefix", "Delete all keys that start with K, and print their number.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "del",
-            "Delete a key.",
-            "",
-            "Exit code 1: the key does not exist. With --prefix, it is 0 even if there is no key.",
-            "",
-            "Examples:",
-            "  raftctl del greeting",
-            "  raftctl del session/ --prefix");
-    return client.addTo(spec.addOption(prefix).addPositional(key));
+  protected String help() {
+    return """
+    Delete a key.
+
+    Exit code 1: the key does not exist. With --prefix, it is 0 even if there is no key.
+
+    Examples:
+      raftctl del greeting
+      raftctl del session/ --prefix
+    """;
   }
 
   @Override

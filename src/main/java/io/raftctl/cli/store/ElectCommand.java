@@ -29,28 +29,29 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `elect`: keeps one instance of a command running on one of several hosts.
-public final class ElectCommand implements Subcommand {
+public final class ElectCommand extends Subcommand {
   private static final long PAUSE_MILLIS = 1000;
 
   private final IntConsumer exit;
-  private final ClientOptions client = ClientOptions.ofEndlessCommand();
   private final PositionalParamSpec name =
-      Options.name("0", "1", "NAME", "The name of the election.");
-  private final ChildCommand command = new ChildCommand(1, "The command to run, after --.");
+      syntax.name("0", "1", "NAME", "The name of the election.");
+  private final ChildCommand command = new ChildCommand(syntax, 1, "The command to run, after --.");
   private final OptionSpec observe =
-      Options.flag(
+      syntax.flag(
           "--observe", "Print the leader, or run the command, now and after each election.");
   private final OptionSpec value =
-      Options.option("--value", "V", "The text that observers see (default: the process id).");
+      syntax.option("--value", "V", "The text that observers see (default: the process id).");
   private final OptionSpec ttl =
-      StoreOptions.ttl(
-          "--ttl", "Elect another leader after this time if a host dies (default: 10s).");
-  private final OptionSpec onLost = OnLost.option("election");
+      syntax.duration(
+          "--ttl",
+          "Elect another leader after this time if a host dies (default: 10s).",
+          StoreOptions::parseTtl);
+  private final OptionSpec onLost = OnLost.option(syntax, "election");
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   /// @param exit ends this process with an exit code of the command
   public ElectCommand(IntConsumer exit) {
@@ -58,26 +59,23 @@ public final class ElectCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "elect",
-            "Keep a command running on one of several hosts.",
-            "",
-            "Run the same line on each host. The command starts on the host that is elected. If",
-            "no node has answered for most of --ttl, or its key or lease was deleted, this host",
-            "loses the election: the command is killed, and the host takes part in the next one.",
-            "When the command ends by itself, elect ends with its exit code, and another host is",
-            "elected.",
-            "",
-            "With --observe, the host cannot be elected. A command then gets the --value of the",
-            "leader in RAFTCTL_LEADER and on its standard input.",
-            "",
-            "Examples:",
-            "  raftctl elect scheduler --value \"$HOSTNAME\" -- sh -c 'echo elected'",
-            "  raftctl elect scheduler --observe");
-    spec.addPositional(name).addPositional(command.parameter());
-    return client.addTo(spec.addOption(observe).addOption(value).addOption(ttl).addOption(onLost));
+  protected String help() {
+    return """
+    Keep a command running on one of several hosts.
+
+    Run the same line on each host. The command starts on the host that is elected. If
+    no node has answered for most of --ttl, or its key or lease was deleted, this host
+    loses the election: the command is killed, and the host takes part in the next one.
+    When the command ends by itself, elect ends with its exit code, and another host is
+    elected.
+
+    With --observe, the host cannot be elected. A command then gets the --value of the
+    leader in RAFTCTL_LEADER and on its standard input.
+
+    Examples:
+      raftctl elect scheduler --value "$HOSTNAME" -- sh -c 'echo elected'
+      raftctl elect scheduler --observe
+    """;
   }
 
   @Override
@@ -139,7 +137,7 @@ public final class ElectCommand implements Subcommand {
   private Candidate candidate(StoreClient store) throws ClusterException {
     String text = value.getValue();
     Bytes seen = Bytes.of(text == null ? String.valueOf(ProcessHandle.current().pid()) : text);
-    Duration time = ttl.getValue() == null ? Duration.ofSeconds(10) : ttl.getValue();
+    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
     return new Candidate(name.getValue(), seen, time, store);
   }
 

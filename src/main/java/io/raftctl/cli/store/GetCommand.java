@@ -22,40 +22,38 @@ import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `get`: reads a key, or all keys with a prefix, now or at an earlier revision.
-public final class GetCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final ConsistencyOption consistency = new ConsistencyOption();
-  private final PositionalParamSpec key = Options.parameter("0", "1", "K", "The key.");
+public final class GetCommand extends Subcommand {
+  private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final OptionSpec prefix =
-      Options.flag("--prefix", "Print all keys that start with K, each with its value on a line.");
+      syntax.flag("--prefix", "Print all keys that start with K, each with its value on a line.");
   private final OptionSpec revision =
-      StoreOptions.number("--revision", "Read the keys as of this revision (0: the newest).");
-  private final OptionSpec keysOnly = Options.flag("--keys-only", "Print no values.");
-  private final OptionSpec limit = StoreOptions.number("--limit", "Print at most N keys (0: all).");
+      StoreOptions.number(
+          syntax, "--revision", "Read the keys as of this revision (0: the newest).");
+  private final OptionSpec keysOnly = syntax.flag("--keys-only", "Print no values.");
+  private final OptionSpec limit =
+      StoreOptions.number(syntax, "--limit", "Print at most N keys (0: all).");
+  private final ConsistencyOption consistency = new ConsistencyOption(syntax);
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "get",
-            "Print the value of a key.",
-            "",
-            "Exit code 1: the key does not exist, or the revision was compacted.",
-            "With --prefix, keys and values are quoted as in commands if they hold blanks.",
-            "",
-            "Examples:",
-            "  raftctl get greeting",
-            "  value=$(raftctl get greeting) || echo 'no greeting'",
-            "  raftctl get greeting --consistency stale -o json   # and its age",
-            "  raftctl get greeting --revision 0 -o json   # and its revision",
-            "  raftctl get user/ --prefix --limit 10");
-    spec.addOption(prefix).addOption(revision).addOption(keysOnly).addOption(limit);
-    return client.addTo(consistency.addTo(spec.addPositional(key)));
+  protected String help() {
+    return """
+    Print the value of a key.
+
+    Exit code 1: the key does not exist, or the revision was compacted.
+    With --prefix, keys and values are quoted as in commands if they hold blanks.
+
+    Examples:
+      raftctl get greeting
+      value=$(raftctl get greeting) || echo 'no greeting'
+      raftctl get greeting --consistency stale -o json   # and its age
+      raftctl get greeting --revision 0 -o json   # and its revision
+      raftctl get user/ --prefix --limit 10
+    """;
   }
 
   @Override

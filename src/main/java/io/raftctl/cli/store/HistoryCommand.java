@@ -1,7 +1,6 @@
 package io.raftctl.cli.store;
 
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -13,30 +12,27 @@ import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import java.io.IOException;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `history`: the changes of a key that the store remembers.
-public final class HistoryCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final PositionalParamSpec key = Options.parameter("0", "1", "K", "The key.");
+public final class HistoryCommand extends Subcommand {
+  private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "history",
-            "Print the changes of a key, the oldest first.",
-            "",
-            "Each line has the revision, 'put' or 'delete', and the value. Changes before the",
-            "oldest revision that the store keeps are missing.",
-            "",
-            "Exit code 1: no change of the key is known.",
-            "",
-            "Examples:",
-            "  raftctl history greeting",
-            "  raftctl history greeting -o json | jq -r .value");
-    return client.addTo(spec.addPositional(key));
+  protected String help() {
+    return """
+    Print the changes of a key, the oldest first.
+
+    Each line has the revision, 'put' or 'delete', and the value. Changes before the
+    oldest revision that the store keeps are missing.
+
+    Exit code 1: no change of the key is known.
+
+    Examples:
+      raftctl history greeting
+      raftctl history greeting -o json | jq -r .value
+    """;
   }
 
   @Override

@@ -5,7 +5,6 @@ import static java.util.Comparator.naturalOrder;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.ConsistencyOption;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.ExitCode;
@@ -23,28 +22,24 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `keys`: the keys with a common prefix.
-public final class KeysCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final ConsistencyOption consistency = new ConsistencyOption();
+public final class KeysCommand extends Subcommand {
   private final PositionalParamSpec prefix =
-      Options.parameter(
-          "0", "0..1", "PREFIX", "Print only keys that start with it (default: all).");
+      syntax.parameter("0", "0..1", "PREFIX", "Print only keys that start with it (default: all).");
+  private final ConsistencyOption consistency = new ConsistencyOption(syntax);
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "keys",
-            "Print the keys in order, one per line.",
-            "",
-            "A key with blanks or quotes is printed in quotes.",
-            "",
-            "Example: raftctl keys user/");
-    return client.addTo(consistency.addTo(spec.addPositional(prefix)));
+  protected String help() {
+    return """
+    Print the keys in order, one per line.
+
+    A key with blanks or quotes is printed in quotes.
+
+    Example: raftctl keys user/
+    """;
   }
 
   @Override

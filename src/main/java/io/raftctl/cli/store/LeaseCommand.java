@@ -19,43 +19,40 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `lease`: creates, renews, ends and lists leases.
-public final class LeaseCommand implements Subcommand {
+public final class LeaseCommand extends Subcommand {
   private static final String ADVICE = "see 'raftctl lease --help'";
 
-  private final ClientOptions client = ClientOptions.ofEndlessCommand();
   private final PositionalParamSpec action =
-      Options.choice("ACTION", List.of("grant", "keepalive", "revoke", "ls"), "");
+      syntax.choice("ACTION", List.of("grant", "keepalive", "revoke", "ls"), "");
   private final PositionalParamSpec words =
-      Options.parameter(
+      syntax.parameter(
           "1..*", "0..*", "TIME|ID", "For grant the time to live, otherwise ids of leases.");
   private final OptionSpec once =
-      Options.flag("--once", "With keepalive: renew the lease once, then exit.");
+      syntax.flag("--once", "With keepalive: renew the lease once, then exit.");
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "lease",
-            "Create, renew, end or list leases.",
-            "",
-            "The keys of a lease are deleted when it ends. grant prints the id for 'put --lease'.",
-            "keepalive renews a lease until it is stopped. ls with ids also prints the remaining",
-            "time and the time to live, both in seconds, and the keys.",
-            "",
-            "Exit code 1: the lease has ended.",
-            "",
-            "Examples:",
-            "  raftctl lease grant 30s",
-            "  id=$(raftctl lease grant 1m) && raftctl put job/1 busy --lease $id",
-            "  raftctl lease keepalive $(raftctl lease grant 1m) --once",
-            "  raftctl lease revoke $(raftctl lease grant 1m)",
-            "  raftctl lease ls");
-    return client.addTo(spec.addPositional(action).addPositional(words).addOption(once));
+  protected String help() {
+    return """
+    Create, renew, end or list leases.
+
+    The keys of a lease are deleted when it ends. grant prints the id for 'put --lease'.
+    keepalive renews a lease until it is stopped. ls with ids also prints the remaining
+    time and the time to live, both in seconds, and the keys.
+
+    Exit code 1: the lease has ended.
+
+    Examples:
+      raftctl lease grant 30s
+      id=$(raftctl lease grant 1m) && raftctl put job/1 busy --lease $id
+      raftctl lease keepalive $(raftctl lease grant 1m) --once
+      raftctl lease revoke $(raftctl lease grant 1m)
+      raftctl lease ls
+    """;
   }
 
   @Override

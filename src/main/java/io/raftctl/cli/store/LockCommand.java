@@ -14,26 +14,27 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `lock`: runs a command while it holds a lock.
-public final class LockCommand implements Subcommand {
+public final class LockCommand extends Subcommand {
   /// The exit code if the command was killed because the lock was lost.
   private static final int LOST = 123;
 
   private final IntConsumer exit;
-  private final ClientOptions client = ClientOptions.ofEndlessCommand();
-  private final PositionalParamSpec name = Options.name("0", "1", "NAME", "The name of the lock.");
-  private final ChildCommand command = new ChildCommand(1, "The command to run, after --.");
+  private final PositionalParamSpec name = syntax.name("0", "1", "NAME", "The name of the lock.");
+  private final ChildCommand command = new ChildCommand(syntax, 1, "The command to run, after --.");
   private final OptionSpec wait =
-      Options.duration(
+      syntax.duration(
           "--wait", "Give up if the lock is not free within this time (default: no limit).");
   private final OptionSpec ttl =
-      StoreOptions.ttl(
-          "--ttl", "The lock is free after this time if this host dies (default: 10s).");
-  private final OptionSpec onLost = OnLost.option("lock");
+      syntax.duration(
+          "--ttl",
+          "The lock is free after this time if this host dies (default: 10s).",
+          StoreOptions::parseTtl);
+  private final OptionSpec onLost = OnLost.option(syntax, "lock");
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   /// @param exit ends this process with an exit code of the command
   public LockCommand(IntConsumer exit) {
@@ -41,24 +42,21 @@ public final class LockCommand implements Subcommand {
   }
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "lock",
-            "Run a command that no other host may run at the same time.",
-            "",
-            "The exit code is that of the command, or 123 if it was killed because the lock was",
-            "lost: no node has answered for most of --ttl, or its key or lease was deleted. The",
-            "command gets a number in RAFTCTL_FENCE that is higher than that of each earlier",
-            "holder.",
-            "",
-            "With --wait, exit code 1 can also mean that the lock was not free in time.",
-            "",
-            "Examples:",
-            "  raftctl lock backup -- sh -c 'echo \"backup $RAFTCTL_FENCE\"'",
-            "  raftctl lock backup --wait 10s -- sleep 1");
-    spec.addPositional(name).addPositional(command.parameter());
-    return client.addTo(spec.addOption(wait).addOption(ttl).addOption(onLost));
+  protected String help() {
+    return """
+    Run a command that no other host may run at the same time.
+
+    The exit code is that of the command, or 123 if it was killed because the lock was
+    lost: no node has answered for most of --ttl, or its key or lease was deleted. The
+    command gets a number in RAFTCTL_FENCE that is higher than that of each earlier
+    holder.
+
+    With --wait, exit code 1 can also mean that the lock was not free in time.
+
+    Examples:
+      raftctl lock backup -- sh -c 'echo "backup $RAFTCTL_FENCE"'
+      raftctl lock backup --wait 10s -- sleep 1
+    """;
   }
 
   @Override
@@ -68,7 +66,7 @@ public final class LockCommand implements Subcommand {
       return report.misused("lock needs a command", "put it after --");
     }
     StoreClient store = new StoreClient(client.client(report.console()));
-    Duration time = ttl.getValue() == null ? Duration.ofSeconds(10) : ttl.getValue();
+    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
     int code;
     try (Candidacy candidacy =
         new Candidacy(new Candidate(name.getValue(), Bytes.EMPTY, time, store))) {

@@ -1,9 +1,10 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.cluster.Signal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The value of `--on-lost`: what happens to a command whose lock or election is lost.
@@ -18,21 +19,16 @@ record OnLost(boolean kills, @Nullable Signal signal) {
       List.of("HUP", "INT", "QUIT", "TERM", "USR1", "USR2", "STOP", "KILL");
 
   /// @param lost `lock` or `election`
-  static OptionSpec option(String lost) {
-    return OptionSpec.builder("--on-lost")
-        .type(OnLost.class)
-        .converters((ITypeConverter<OnLost>) OnLost::parse)
-        .completionCandidates(List.of(KILL, SIGNAL + "TERM", IGNORE))
-        .paramLabel("ACTION")
-        .description(
-            "What to do with the command if the %s is lost: kill, signal:NAME or ignore"
-                    .formatted(lost)
-                + " (default: kill).")
-        .build();
+  static OptionSpec option(Syntax syntax, String lost) {
+    String description =
+        "What to do with the command if the %s is lost: kill, signal:NAME or ignore (default:"
+            + " kill).";
+    List<String> words = List.of(KILL, SIGNAL + "TERM", IGNORE);
+    return syntax.parsed("--on-lost", "ACTION", words, description.formatted(lost), OnLost::parse);
   }
 
   static OnLost of(OptionSpec option) {
-    return option.getValue() == null ? parse(KILL) : option.getValue();
+    return Options.valueOr(option, parse(KILL));
   }
 
   private static OnLost parse(String text) {

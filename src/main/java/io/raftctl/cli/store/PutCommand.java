@@ -2,7 +2,6 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;
 import io.raftctl.cli.submit.Submission;
@@ -30,42 +29,42 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `put`: sets a key. Options can add a condition or a time limit for the key.
-public final class PutCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
-  private final PositionalParamSpec key = Options.parameter("0", "1", "K", "The key.");
+public final class PutCommand extends Subcommand {
+  private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final PositionalParamSpec value =
-      Options.parameter("1", "0..1", "V", "The value" + InputValue.HELP);
+      syntax.parameter("1", "0..1", "V", "The value" + InputValue.HELP);
   private final OptionSpec file =
-      Options.file("--file", "FILE", "Take the bytes of this file as the value.");
+      syntax.file("--file", "FILE", "Take the bytes of this file as the value.");
   private final OptionSpec ifAbsent =
-      Options.flag("--if-absent", "Set the key only if it does not exist.");
+      syntax.flag("--if-absent", "Set the key only if it does not exist.");
   private final OptionSpec ifRevision =
       StoreOptions.number(
-          "--if-revision", "Set the key only if it was last changed at this revision (0: absent).");
-  private final OptionSpec ttl = StoreOptions.ttl("--ttl", "Delete the key after this time.");
+          syntax,
+          "--if-revision",
+          "Set the key only if it was last changed at this revision (0: absent).");
+  private final OptionSpec ttl =
+      syntax.duration("--ttl", "Delete the key after this time.", StoreOptions::parseTtl);
   private final OptionSpec lease =
-      StoreOptions.lease("--lease", "Delete the key when this lease ends.");
+      syntax.parsed(
+          "--lease", "ID", "Delete the key when this lease ends.", StoreOptions::parseLease);
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "put",
-            "Set a key to a value.",
-            "",
-            "Exit code 1: --if-absent or --if-revision does not hold, or the lease has ended.",
-            "",
-            "Examples:",
-            "  raftctl put greeting \"hello, world\"",
-            "  raftctl put logo --file logo.png",
-            "  raftctl put owner \"$HOSTNAME\" --if-absent --ttl 30s");
-    spec.addOption(file).addOption(ifAbsent).addOption(ifRevision).addOption(ttl).addOption(lease);
-    return client.addTo(spec.addPositional(key).addPositional(value));
+  protected String help() {
+    return """
+    Set a key to a value.
+
+    Exit code 1: --if-absent or --if-revision does not hold, or the lease has ended.
+
+    Examples:
+      raftctl put greeting "hello, world"
+      raftctl put logo --file logo.png
+      raftctl put owner "$HOSTNAME" --if-absent --ttl 30s
+    """;
   }
 
   @Override
@@ -78,13 +77,13 @@ public final class PutCommand implements Subcommand {
         "a condition", "leave out --if-absent", ifAbsent.getValue(), ifRevision.getValue());
     requireAtMostOne("a lease", "leave out --ttl or --lease", ttl.getValue(), lease.getValue());
     ClusterClient cluster = client.client(report.console()); // Fails before standard input is read.
-    List<String> words = InputValue.words(List.of(key, value), report.console());
+    List<String> words = InputValue.words(syntax.spec(), report.console());
     if (Stream.of(file, ifAbsent, ifRevision, ttl, lease).allMatch(it -> it.getValue() == null)) {
-      String command = CommandText.join(List.of("put", words.getFirst(), words.getLast()));
+      String command = CommandText.join(List.of("put", key.getValue(), words.getLast()));
       return Submission.submit(cluster, command, report);
     }
     Bytes content = file.getValue() == null ? Bytes.of(words.getLast()) : read(report.console());
-    return put(Bytes.of(words.getFirst()), content, new StoreClient(cluster.series()), report);
+    return put(Bytes.of(key.getValue()), content, new StoreClient(cluster.series()), report);
   }
 
   /// Refuses two options that set the same thing.

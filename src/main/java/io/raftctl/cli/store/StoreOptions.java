@@ -2,11 +2,11 @@ package io.raftctl.cli.store;
 
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Lease;
 import java.time.Duration;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// Options that several commands of this package have.
@@ -16,13 +16,8 @@ final class StoreOptions {
   private StoreOptions() {}
 
   /// An optional number that is not negative.
-  static OptionSpec number(String name, String description) {
-    return OptionSpec.builder(name)
-        .type(Long.class)
-        .converters((ITypeConverter<Long>) StoreOptions::parseNumber)
-        .paramLabel("N")
-        .description(description)
-        .build();
+  static OptionSpec number(Syntax syntax, String name, String description) {
+    return syntax.parsed(name, "N", description, StoreOptions::parseNumber);
   }
 
   static Long parseNumber(String text) {
@@ -37,23 +32,9 @@ final class StoreOptions {
     throw new IllegalArgumentException("'" + text + "' is not a whole number of 0 or more");
   }
 
-  /// An optional time to live. Leases round it up to whole seconds.
-  static OptionSpec ttl(String name, String description) {
-    return Options.duration(name, description, StoreOptions::parseTtl);
-  }
-
+  /// A time to live. Leases round it up to whole seconds.
   static Duration parseTtl(String text) {
     return Durations.parse(text, Lease.TTL_SECONDS_MIN + "s", TTL_MAX, "30s, 5m or 12h");
-  }
-
-  /// An optional id of a lease, which [#number(OptionSpec)] returns.
-  static OptionSpec lease(String name, String description) {
-    return OptionSpec.builder(name)
-        .type(Long.class)
-        .converters((ITypeConverter<Long>) StoreOptions::parseLease)
-        .paramLabel("ID")
-        .description(description)
-        .build();
   }
 
   static Long parseLease(String text) {
@@ -71,8 +52,7 @@ final class StoreOptions {
 
   /// The value of an option for a number or a lease; 0 if it is not given.
   static long number(OptionSpec option) {
-    Long given = option.getValue();
-    return given == null ? 0 : given;
+    return Options.valueOr(option, 0L);
   }
 
   /// All keys that start with the prefix. The key of a request cannot be empty, so an empty prefix

@@ -18,38 +18,34 @@ import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import picocli.CommandLine.Model.CommandSpec;
 
 /// `txn`: reads and changes several keys at once, if conditions hold.
-public final class TxnCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class TxnCommand extends Subcommand {
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    return client.addTo(
-        Options.command(
-            "txn",
-            "Read and change several keys at once.",
-            "",
-            "Standard input is a JSON object with three lists, which may be missing. If all",
-            "conditions in 'if' hold, the operations in 'then' run, otherwise those in 'else'.",
-            "",
-            "  condition  {\"key\": K, \"value\": V}, or instead of the value 'revision',",
-            "             'createRevision', 'version' or 'lease'; and \"is\": \"=\", \"!=\", \"<\""
-                + " or \">\"",
-            "  operation  {\"put\": K, \"value\": V, \"lease\": ID}, {\"get\": K}, {\"del\": K} or",
-            "             {\"txn\": {…}}; with \"prefix\": true for all keys that start with K",
-            "",
-            "An absent key has revision 0. Names that end in Base64, such as valueBase64, are for",
-            "bytes that are not text.",
-            "",
-            "Exit code 1: 'else' ran, or nothing was changed because a lease has ended.",
-            "",
-            "Examples:",
-            "  echo '{\"then\": [{\"put\": \"a\", \"value\": \"1\"}, {\"del\": \"b\"}]}' | raftctl"
-                + " txn",
-            "  raftctl txn <<<'{\"if\": [{\"key\": \"new\", \"revision\": 0}],"
-                + " \"then\": [{\"put\": \"new\", \"value\": \"1\"}]}'"));
+  protected String help() {
+    return """
+    Read and change several keys at once.
+
+    Standard input is a JSON object with three lists, which may be missing. If all
+    conditions in 'if' hold, the operations in 'then' run, otherwise those in 'else'.
+
+      condition  {"key": K, "value": V}, or instead of the value 'revision',
+                 'createRevision', 'version' or 'lease'; and "is": "=", "!=", "<" or ">"
+      operation  {"put": K, "value": V, "lease": ID}, {"get": K}, {"del": K} or
+                 {"txn": {…}}; with "prefix": true for all keys that start with K
+
+    An absent key has revision 0. Names that end in Base64, such as valueBase64, are for
+    bytes that are not text.
+
+    Exit code 1: 'else' ran, or nothing was changed because a lease has ended.
+
+    Examples:
+      echo '{"then": [{"put": "a", "value": "1"}, {"del": "b"}]}' | raftctl txn
+      raftctl txn <<<'{"if": [{"key": "new", "revision": 0}], "then": [{"put": "new", \
+    "value": "1"}]}'
+    """;
   }
 
   @Override

@@ -20,52 +20,47 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `watch`: prints the changes of keys, or runs a command for each.
-public final class WatchCommand implements Subcommand {
+public final class WatchCommand extends Subcommand {
   /// Linux allows 128 KiB for a variable with its name.
   private static final int VARIABLE_BYTES_MAX = 100_000;
 
-  private final ClientOptions client = ClientOptions.ofEndlessCommand();
-  private final PositionalParamSpec key = Options.parameter("0", "1", "K", "The key.");
+  private final PositionalParamSpec key = syntax.parameter("0", "1", "K", "The key.");
   private final ChildCommand command =
-      new ChildCommand(1, "A command to run for each change, after --.");
+      new ChildCommand(syntax, 1, "A command to run for each change, after --.");
   private final OptionSpec prefix =
-      Options.flag("--prefix", "Watch all keys that start with K, and print their names.");
+      syntax.flag("--prefix", "Watch all keys that start with K, and print their names.");
   private final OptionSpec from =
-      OptionSpec.builder("--from")
-          .type(Long.class)
-          .converters(StoreOptions::parseNumber)
-          .paramLabel("REVISION")
-          .description("Begin with this revision (default: the next change).")
-          .build();
+      syntax.parsed(
+          "--from",
+          "REVISION",
+          "Begin with this revision (default: the next change).",
+          StoreOptions::parseNumber);
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "watch",
-            "Print the changes of a key as they happen.",
-            "",
-            "Each line has the revision, 'put' or 'delete', and the value. The watch goes on if a",
-            "node fails, and reports each change once.",
-            "",
-            "A command reads the new value from its standard input. RAFTCTL_WATCH_KEY,",
-            "RAFTCTL_WATCH_TYPE and RAFTCTL_WATCH_REVISION describe the change, and",
-            "RAFTCTL_WATCH_VALUE has the value if it is a short text. If the command fails, the",
-            "watch ends.",
-            "",
-            "Exit codes: 1 the revision was compacted; 6 the command failed.",
-            "",
-            "Examples:",
-            "  raftctl watch greeting",
-            "  raftctl watch --prefix user/ -o json",
-            "  raftctl watch greeting -- sh -c 'echo \"now $RAFTCTL_WATCH_VALUE\"'");
-    spec.addPositional(key).addPositional(command.parameter()).addOption(prefix).addOption(from);
-    return client.addTo(spec);
+  protected String help() {
+    return """
+    Print the changes of a key as they happen.
+
+    Each line has the revision, 'put' or 'delete', and the value. The watch goes on if a
+    node fails, and reports each change once.
+
+    A command reads the new value from its standard input. RAFTCTL_WATCH_KEY,
+    RAFTCTL_WATCH_TYPE and RAFTCTL_WATCH_REVISION describe the change, and
+    RAFTCTL_WATCH_VALUE has the value if it is a short text. If the command fails, the
+    watch ends.
+
+    Exit codes: 1 the revision was compacted; 6 the command failed.
+
+    Examples:
+      raftctl watch greeting
+      raftctl watch --prefix user/ -o json
+      raftctl watch greeting -- sh -c 'echo "now $RAFTCTL_WATCH_VALUE"'
+    """;
   }
 
   @Override

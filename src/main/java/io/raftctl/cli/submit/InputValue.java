@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Reads all of standard input as one value, for `put K -`.
@@ -26,12 +27,11 @@ public final class InputValue {
 
   /// The words that were given. One of them may be `-` for standard input, but not the first one,
   /// which is the key. At a prompt and in scripts, `-` is an ordinary value.
-  ///
-  /// @param parameters the parameters of one command
-  public static List<String> words(List<PositionalParamSpec> parameters, Console console)
+  public static List<String> words(CommandSpec command, Console console)
       throws ClusterException, IOException {
+    List<PositionalParamSpec> parameters = command.positionalParameters();
     List<String> words = new ArrayList<>();
-    long inputs = console.hasInput() ? Options.inputs(parameters.getFirst().command()) : 0;
+    long inputs = console.hasInput() ? Options.inputs(command) : 0;
     boolean read = false;
     for (int i = 0; i < parameters.size(); i++) {
       String value = parameters.get(i).getValue();

@@ -15,53 +15,47 @@ import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.ReadableText;
 import java.io.IOException;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `outcome`: finds out whether a request was applied.
-public final class OutcomeCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class OutcomeCommand extends Subcommand {
   private final PositionalParamSpec request =
-      Options.parameter("0", "1", "REQUEST_ID", "The request id from the error message.");
+      syntax.parameter("0", "1", "REQUEST_ID", "The request id from the error message.");
   private final OptionSpec since =
-      OptionSpec.builder("--since")
-          .type(long.class)
-          .paramLabel("INDEX")
-          .defaultValue("0")
-          .description("The index from the error message. Without it the outcome may stay unknown.")
-          .build();
+      syntax.longInteger(
+          "--since",
+          "INDEX",
+          "The index from the error message. Without it the outcome may stay unknown.");
   private final OptionSpec cancel =
-      Options.flag(
+      syntax.flag(
           "--cancel",
           "Ensure that the request can no longer be applied, unless it was applied already.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "outcome",
-            "Find out whether a request was applied.",
-            "",
-            "Exit codes: 0 applied; 1 not applied (final with --cancel, else it may still be",
-            "applied); 4 unknown, because the cluster no longer remembers the request.",
-            "",
-            "Examples:",
-            "  raftctl outcome 00c0ffee00c0ffee-1",
-            "  raftctl outcome 00c0ffee00c0ffee-1 --since 41 --cancel");
-    spec.addOption(since).addOption(cancel);
-    return client.addTo(spec.addPositional(request));
+  protected String help() {
+    return """
+    Find out whether a request was applied.
+
+    Exit codes: 0 applied; 1 not applied (final with --cancel, else it may still be
+    applied); 4 unknown, because the cluster no longer remembers the request.
+
+    Examples:
+      raftctl outcome 00c0ffee00c0ffee-1
+      raftctl outcome 00c0ffee00c0ffee-1 --since 41 --cancel
+    """;
   }
 
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     RequestId id = Options.read(() -> RequestId.parse(request.getValue()));
-    long index = since.getValue();
+    long index = Options.valueOr(since, 0L);
     if (index < 0) {
       return report.misused(
           "--since must be an index of the log, not " + index, "see the error message");
     }
-    boolean cancels = Boolean.TRUE.equals(cancel.getValue());
+    boolean cancels = Options.isSet(cancel);
     return print(id, client.client(report.console()).outcome(id, index, cancels), report);
   }
 

@@ -11,37 +11,33 @@ import io.raftctl.client.stream.StreamClient;
 import io.raftctl.store.CommandText;
 import java.io.IOException;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `submit`: submits a command, or with `-` each line of standard input.
-public final class SubmitCommand implements Subcommand {
-  private final ClientOptions client = new ClientOptions();
+public final class SubmitCommand extends Subcommand {
   private final PositionalParamSpec command =
-      Options.parameter(
+      syntax.parameter(
           "0..*",
           "1..*",
           "COMMAND",
           "The command, as one argument or several. A single - reads one command per line from"
               + " standard input.");
+  private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "submit",
-            "Submit a command, and print its reply once it is applied.",
-            "",
-            "Commands of the store: put K V, get K, del K, cas K OLD NEW, incr K [N], keys"
-                + " [PREFIX].",
-            "The command is retried until its outcome is known, and applied only once.",
-            "Exit codes: 1 the reply is negative; 3 not applied; 4 unknown, see 'raftctl outcome'.",
-            "",
-            "Examples:",
-            "  raftctl submit put greeting \"hello, world\"",
-            "  raftctl submit 'cas greeting \"hello, world\" bye'",
-            "  seq -f 'put key%%g value' 1000 | raftctl submit -");
-    return client.addTo(spec.addPositional(command));
+  protected String help() {
+    return """
+    Submit a command, and print its reply once it is applied.
+
+    Commands of the store: put K V, get K, del K, cas K OLD NEW, incr K [N], keys [PREFIX].
+    The command is retried until its outcome is known, and applied only once.
+    Exit codes: 1 the reply is negative; 3 not applied; 4 unknown, see 'raftctl outcome'.
+
+    Examples:
+      raftctl submit put greeting "hello, world"
+      raftctl submit 'cas greeting "hello, world" bye'
+      seq -f 'put key%%g value' 1000 | raftctl submit -
+    """;
   }
 
   @Override

@@ -38,11 +38,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `torture`: tests a cluster of real processes with faults under load.
-public final class TortureCommand implements Subcommand {
+public final class TortureCommand extends Subcommand {
   private static final int ROUNDS = 50;
   private static final String TIME_MAX = "24h";
 
@@ -50,82 +49,72 @@ public final class TortureCommand implements Subcommand {
   private static final String SNAPSHOT_BYTES = "256KiB";
 
   private final OptionSpec rounds =
-      number(
+      syntax.integer(
           "--rounds",
           "N",
           "Number of rounds (default: " + ROUNDS + ", or as many as --time allows).");
   private final OptionSpec time =
-      Options.duration(
+      syntax.duration(
           "--time",
           "Start no round after this time, at most " + TIME_MAX + ".",
           text -> Durations.parse(text, TIME_MAX));
   private final OptionSpec nodes =
-      number("-n,--nodes", "N", "Number of nodes of the temporary cluster (default: 5).");
-  private final OptionSpec tls = Options.flag("--tls", "Use TLS in the temporary cluster.");
+      syntax.integer("-n,--nodes", "N", "Number of nodes of the temporary cluster (default: 5).");
+  private final OptionSpec tls = syntax.flag("--tls", "Use TLS in the temporary cluster.");
   private final OptionSpec cluster =
-      Options.option("--cluster", "NAME", "Test this detached local cluster, not a temporary one.");
+      syntax.option("--cluster", "NAME", "Test this detached local cluster, not a temporary one.");
   private final OptionSpec endpoints =
-      addresses("-e,--endpoints", "Test a remote cluster; one address is enough.");
+      syntax.repeated(
+          "-e,--endpoints", "HOST:PORT,...", "Test a remote cluster; one address is enough.");
   private final OptionSpec operators =
-      addresses("--operators", "With -e: the voters' --http addresses, for disk and clock faults.");
-  private final OptionSpec nemesis =
-      Options.option(
-          "--nemesis",
-          "FAULT,...",
-          List.of(Fault.words().split(",")),
-          "Faults to inject (default: all that are possible).");
+      syntax.repeated(
+          "--operators",
+          "HOST:PORT,...",
+          "With -e: the voters' --http addresses, for disk and clock faults.");
   private final OptionSpec workload =
-      Options.option(
+      syntax.option(
           "--workload",
           "WORKLOAD",
           List.of(Workload.words().split(", ")),
           "Checked operations: " + Workload.words() + " (default: register).");
-  private final OptionSpec history =
-      Options.file("--history", "FILE", "Write the checked operations, for 'raftctl check'.");
-  private final OptionSpec page =
-      Options.file("--report", "FILE", "Write the run as a page: nodes, faults and latencies.");
+  private final OptionSpec nemesis =
+      syntax.option(
+          "--nemesis",
+          "FAULT,...",
+          List.of(Fault.words().split(",")),
+          "Faults to inject (default: all that are possible).");
+  private final OptionSpec rate =
+      syntax.integer("--rate", "R", "Commands a second (default: 500).");
   private final OptionSpec seed =
-      OptionSpec.builder("--seed")
-          .type(Long.class)
-          .paramLabel("S")
-          .description("Random seed of the faults (default: a new one).")
-          .build();
-  private final OptionSpec rate = number("--rate", "R", "Commands a second (default: 500).");
+      syntax.longInteger("--seed", "S", "Random seed of the faults (default: a new one).");
+  private final OptionSpec history =
+      syntax.file("--history", "FILE", "Write the checked operations, for 'raftctl check'.");
+  private final OptionSpec page =
+      syntax.file("--report", "FILE", "Write the run as a page: nodes, faults and latencies.");
   private final OptionSpec data =
-      Options.option(
-          "--data",
-          "DIR",
-          ".",
-          "Directory for the temporary cluster (default: the current directory).");
+      syntax.option(
+          "--data", "DIR", "Directory for the temporary cluster (default: the current directory).");
 
   @Override
-  public CommandSpec spec() {
-    CommandSpec spec =
-        Options.command(
-            "torture",
-            "Inject faults under load, and check that no data is lost.",
-            "",
-            "Faults for --nemesis:",
-            "  kill, pause  kill processes, or stop them for a while",
-            "  partition    block links in one or both directions",
-            "  disk, clock  slow, full or faulty disks; clocks that jump or drift",
-            "  restart      restart all nodes, one after the other",
-            "  membership   replace nodes (default only for a temporary cluster)",
-            "",
-            "All faults are healed at the end and on Ctrl-C. docs/test/torture.md has the details.",
-            "Exit codes: 1 a check failed, and the data are kept; 3 the cluster was unhealthy",
-            "before the run, or faults may remain.",
-            "",
-            "Examples:",
-            "  raftctl torture --rounds 10 --nemesis kill,pause --seed 7",
-            "  raftctl torture -e 10.0.0.1:8080 --time 5m --report torture.html");
-    for (OptionSpec option :
-        List.of(
-            rounds, time, nodes, tls, cluster, endpoints, operators, workload, nemesis, rate, seed,
-            history, page, data)) {
-      spec.addOption(option);
-    }
-    return spec;
+  protected String help() {
+    return """
+    Inject faults under load, and check that no data is lost.
+
+    Faults for --nemesis:
+      kill, pause  kill processes, or stop them for a while
+      partition    block links in one or both directions
+      disk, clock  slow, full or faulty disks; clocks that jump or drift
+      restart      restart all nodes, one after the other
+      membership   replace nodes (default only for a temporary cluster)
+
+    All faults are healed at the end and on Ctrl-C. docs/test/torture.md has the details.
+    Exit codes: 1 a check failed, and the data are kept; 3 the cluster was unhealthy
+    before the run, or faults may remain.
+
+    Examples:
+      raftctl torture --rounds 10 --nemesis kill,pause --seed 7
+      raftctl torture -e 10.0.0.1:8080 --time 5m --report torture.html
+    """;
   }
 
   @Override
@@ -193,16 +182,16 @@ public final class TortureCommand implements Subcommand {
 
   private TorturePlan plan() {
     Duration limit = time.getValue();
-    Integer wanted = rounds.getValue();
+
     return new TorturePlan(
-        wanted == null && limit != null
+        rounds.getValue() == null && limit != null
             ? OptionalInt.empty()
-            : OptionalInt.of(value(wanted, ROUNDS)),
+            : OptionalInt.of(Options.valueOr(rounds, ROUNDS)),
         limit,
         faults(),
-        Workload.of(value(workload.getValue(), "register")),
-        value(seed.getValue(), ThreadLocalRandom.current().nextLong(1, 1L << 31)),
-        value(rate.getValue(), 500));
+        Workload.of(Options.valueOr(workload, "register")),
+        Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31)),
+        Options.valueOr(rate, 500));
   }
 
   private void requireOneCluster() throws ClusterException {
@@ -210,12 +199,12 @@ public final class TortureCommand implements Subcommand {
     if (remote && cluster.getValue() != null) {
       throw ClusterException.usage("--cluster and -e exclude each other", "use one of them");
     }
-    for (OptionSpec option : List.of(nodes, tls)) {
-      if (isGiven(option) && (remote || cluster.getValue() != null)) {
-        throw ClusterException.usage(
-            option.longestName() + " applies to a temporary cluster only",
-            "remove either this option or " + (remote ? "-e" : "--cluster"));
-      }
+    if ((nodes.getValue() != null || Options.isSet(tls))
+        && (remote || cluster.getValue() != null)) {
+      throw ClusterException.usage(
+          (nodes.getValue() != null ? nodes : tls).longestName()
+              + " applies to a temporary cluster only",
+          "remove either this option or " + (remote ? "-e" : "--cluster"));
     }
     if (remote && Workload.WATCH.word().equals(workload.getValue())) {
       throw ClusterException.usage(
@@ -229,14 +218,11 @@ public final class TortureCommand implements Subcommand {
 
   /// The options that determine the faults, as on the command line.
   private String words() throws ClusterException {
-    StringBuilder words = new StringBuilder(target()).append(isGiven(tls) ? " --tls" : "");
+    StringBuilder words = new StringBuilder(target()).append(Options.isSet(tls) ? " --tls" : "");
     for (OptionSpec option : List.of(nodes, nemesis, workload, rate)) {
-      if (option.getValue() != null && !option.getValue().equals(option.initialValue())) {
-        words
-            .append(' ')
-            .append(option.longestName())
-            .append(' ')
-            .append(option.<Object>getValue());
+      Object value = option.getValue();
+      if (value != null) {
+        words.append(" " + option.longestName() + " " + value);
       }
     }
     return words.toString();
@@ -252,8 +238,7 @@ public final class TortureCommand implements Subcommand {
   private Target target(TorturePlan plan, Report report)
       throws ClusterException, InterruptedException {
     Console console = report.console();
-    String folder = data.getValue();
-    Path parent = console.directory().resolve(folder);
+    Path parent = console.directory().resolve(Options.valueOr(data, "."));
     String run = Long.toString(System.currentTimeMillis(), 36);
     Endpoints remote = endpoints(endpoints, "-e");
     if (remote != null) {
@@ -271,11 +256,11 @@ public final class TortureCommand implements Subcommand {
         : new NewCluster(
             new ClusterLauncher(
                     "torture",
-                    value(nodes.getValue(), 5),
+                    Options.valueOr(nodes, 5),
                     parent,
                     program(),
                     registry,
-                    isGiven(tls))
+                    Options.isSet(tls))
                 .start()
                 .cluster());
   }
@@ -326,30 +311,5 @@ public final class TortureCommand implements Subcommand {
       words.addAll(List.of("--snapshot-bytes", SNAPSHOT_BYTES));
       return words;
     };
-  }
-
-  private static boolean isGiven(OptionSpec option) {
-    return option.getValue() != null && !Boolean.FALSE.equals(option.getValue());
-  }
-
-  private static <T> T value(@Nullable T given, T standard) {
-    return given == null ? standard : given;
-  }
-
-  private static OptionSpec number(String names, String label, String description) {
-    return OptionSpec.builder(names.split(","))
-        .type(Integer.class)
-        .paramLabel(label)
-        .description(description)
-        .build();
-  }
-
-  private static OptionSpec addresses(String names, String description) {
-    return OptionSpec.builder(names.split(","))
-        .type(List.class)
-        .auxiliaryTypes(String.class)
-        .paramLabel("HOST:PORT,...")
-        .description(description)
-        .build();
   }
 }

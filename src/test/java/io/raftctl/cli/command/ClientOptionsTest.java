@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 class ClientOptionsTest {
   private static Duration timeout(int slow, String... arguments) {
-    ClientOptions options = new ClientOptions();
-    new CommandLine(options.addTo(CommandSpec.create())).parseArgs(arguments);
+    Syntax syntax = new Syntax();
+    ClientOptions options = new ClientOptions(syntax);
+    new CommandLine(syntax.spec()).parseArgs(arguments);
     return options.timeout(new Endpoints(List.of(Endpoints.DEFAULT), "the test", slow, null));
   }
 

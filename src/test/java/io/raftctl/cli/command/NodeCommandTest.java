@@ -27,7 +27,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 class NodeCommandTest {
   private static final Address HERE = Address.parse("127.0.0.1:8080");
@@ -93,7 +92,7 @@ class NodeCommandTest {
   @Test
   void emptyProgramIsTheBuiltInStore() throws Exception {
     NodeOptions options = new NodeOptions();
-    new CommandLine(options.addTo(CommandSpec.create())).parseArgs("--exec=");
+    new CommandLine(options.syntax.spec()).parseArgs("--exec=");
     assertThat(options.exec(Map.of("RAFTCTL_EXEC", "cat"))).isNull();
   }
 

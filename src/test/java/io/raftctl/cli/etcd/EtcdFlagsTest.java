@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.testing.Etcd;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdFlagsTest {
-  private static final EtcdFlags FLAGS = new EtcdFlags();
+  private static final EtcdFlags FLAGS = new EtcdFlags(new Syntax());
 
   private static Run run(Map<String, String> env, String... arguments) {
     return new Shell(env).run(arguments);
@@ -49,8 +50,8 @@ class EtcdFlagsTest {
 
   @Test
   void flagWinsOverItsVariable() throws Exception {
-    EtcdFlags flags = new EtcdFlags();
-    flags.addTo(picocli.CommandLine.Model.CommandSpec.create());
+    EtcdFlags flags = new EtcdFlags(new Syntax());
+
     Map<String, String> env = Map.of("ETCD_NAME", "variable", "ETCD_DATA_DIR", "");
     assertThat(flags.values(env).text("name", "")).isEqualTo("variable");
     assertThat(flags.values(env).has("data-dir")).isFalse();

@@ -3,6 +3,7 @@ package io.raftctl.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.ClusterDirectory;
@@ -14,7 +15,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
 
 class ProgramOptionsTest {
   private static final Map<String, String> OTHER =
@@ -30,10 +30,9 @@ class ProgramOptionsTest {
 
   /// The same for a cluster that may have been started before.
   private String afterStart(Map<String, String> env, String... arguments) throws Exception {
-    ProgramOptions options = new ProgramOptions("the built-in store");
-    CommandSpec spec = CommandSpec.create();
-    options.addTo(spec);
-    new CommandLine(spec).parseArgs(arguments);
+    Syntax syntax = new Syntax();
+    ProgramOptions options = new ProgramOptions(syntax, "the built-in store");
+    new CommandLine(syntax.spec()).parseArgs(arguments);
     options.check(env, ClusterDirectory.of(folder));
     options
         .preparation(env)

@@ -32,7 +32,7 @@ class InterruptedSimulationTest {
               return reports.getLast();
             },
             Simulation::shrink);
-    CommandSpec spec = command.spec();
+    CommandSpec spec = command.spec("simulate");
     new CommandLine(spec).parseArgs("--seeds", "3");
     PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), false, UTF_8);
     Console console =

@@ -40,7 +40,7 @@ class ViolationReportTest {
             Map.of(),
             Path.of("/"));
     SimulateCommand command = new SimulateCommand(BrokenWorld::run, BrokenWorld::shrink);
-    CommandSpec spec = command.spec();
+    CommandSpec spec = command.spec("simulate");
     new CommandLine(spec).parseArgs(arguments);
     ExitCode code = command.run(OutputOptions.report(console, spec));
     console.out().flush();

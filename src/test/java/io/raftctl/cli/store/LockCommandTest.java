@@ -88,7 +88,7 @@ class LockCommandTest {
     Console console = console(err);
     int[] code = {0};
     Subcommand made = command.apply(it -> code[0] = it);
-    CommandLine parser = new CommandLine(made.spec());
+    CommandLine parser = new CommandLine(made.spec("command"));
     parser.parseArgs(words);
     try {
       ExitCode end = made.run(OutputOptions.report(console, parser.getCommandSpec()));
