@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.stream.StreamClient;
 import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
 /// @param status of `raftctl status`
 /// @param cached whether all runs used the AOT cache for short commands
 public record CommandTimes(Timings get, Timings status, boolean cached) {
-  private static final Duration FIRST_WRITE_TIMEOUT = Duration.ofSeconds(30);
-
   /// The first runs read the program from the disk, and do not count.
   private static final int UNCOUNTED = 3;
 
@@ -31,9 +28,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
   /// @param launcher the script that users call
   public static CommandTimes measure(Path launcher, Endpoints endpoints, int runs)
       throws ClusterException, InterruptedException {
-    try (StreamClient client = new StreamClient(endpoints, FIRST_WRITE_TIMEOUT)) {
-      FirstWrite.awaitAccepted(client);
-    }
+    FirstWrite.awaitAccepted(endpoints);
     boolean cached = usesCache(launcher);
     List<Duration> get = new ArrayList<>();
     List<Duration> status = new ArrayList<>();

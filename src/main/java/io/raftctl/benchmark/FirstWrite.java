@@ -3,6 +3,7 @@ package io.raftctl.benchmark;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +17,19 @@ import java.util.concurrent.BlockingQueue;
 final class FirstWrite {
   private static final byte[] COMMAND = "put bench first".getBytes(StandardCharsets.US_ASCII);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// The problems that may end by themselves, for example with an election.
   private static final Set<ErrorCode> PASSING =
       EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.INDETERMINATE);
 
   private FirstWrite() {}
+
+  static void awaitAccepted(Endpoints endpoints) throws ClusterException, InterruptedException {
+    try (StreamClient client = new StreamClient(endpoints, TIMEOUT)) {
+      awaitAccepted(client);
+    }
+  }
 
   /// Repeats a write until it is accepted.
   ///

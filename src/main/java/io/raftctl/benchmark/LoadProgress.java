@@ -29,11 +29,7 @@ final class LoadProgress {
 
   /// Returns the next key to write in the filling phase, each key once; -1 if none is left.
   int nextUnwritten() {
-    return phase != Phase.FILLING || begun.get() >= keys ? -1 : claim();
-  }
-
-  private int claim() {
-    int key = begun.getAndIncrement();
+    int key = phase != Phase.FILLING || begun.get() >= keys ? keys : begun.getAndIncrement();
     return key < keys ? key : -1;
   }
 

@@ -1,5 +1,6 @@
 package io.raftctl.benchmark;
 
+import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
@@ -17,17 +18,6 @@ import java.util.function.Supplier;
 /// The latencies include those of requests in flight at the end of the measured time, so that a
 /// stall at the end shows.
 public final class LoadRun {
-  /// The result of a run.
-  public sealed interface Ending {}
-
-  /// The load ran to its end.
-  public record Measured(LoadResult result) implements Ending {}
-
-  /// The cluster did not accept the first write.
-  ///
-  /// @param outcome of that write
-  public record Refused(Outcome outcome) implements Ending {}
-
   private final Load load;
   private final Supplier<Duration> nodesCpu;
   private final List<ClosedLoop> loops = new ArrayList<>();
@@ -43,20 +33,26 @@ public final class LoadRun {
   ///
   /// @param timeout of each request
   /// @param nodesCpu supplies the processor time of all nodes; zero if unknown
-  public static Ending run(
+  /// @throws ClusterException if the cluster does not accept the first write
+  public static LoadResult run(
       Load load, Endpoints endpoints, Duration timeout, Supplier<Duration> nodesCpu)
-      throws InterruptedException {
+      throws ClusterException, InterruptedException {
     List<StreamClient> clients = new ArrayList<>();
     try {
       for (int i = 0; i < load.connections(); i++) {
         clients.add(new StreamClient(endpoints, timeout));
       }
-      Outcome first = FirstWrite.attempt(clients.getFirst(), new Commands(load, 0).put(0));
-      if (!(first instanceof Outcome.Done done && done.ok())) {
-        return new Refused(first);
+      switch (FirstWrite.attempt(clients.getFirst(), new Commands(load, 0).put(0))) {
+        case Outcome.Done done when done.ok() -> {}
+        case Outcome.Done done ->
+            throw ClusterException.negative(
+                "the cluster refused a write: " + done.reply(),
+                "bench needs a state machine that knows 'put'");
+        case Outcome.NotApplied refused -> throw new ClusterException(refused.problem());
+        case Outcome.Indeterminate unknown -> throw new ClusterException(unknown.problem());
       }
       List<Connection> connections = clients.stream().map(Connection::of).toList();
-      return new Measured(new LoadRun(load, nodesCpu).over(connections));
+      return new LoadRun(load, nodesCpu).over(connections);
     } finally {
       clients.forEach(StreamClient::close);
     }
@@ -96,17 +92,12 @@ public final class LoadRun {
     Duration measured = Duration.ofNanos(System.nanoTime() - start);
     cpu = nodesCpu.get().minus(cpu);
     clientCpu = CpuTime.ofThisProcess().minus(clientCpu);
-    for (ClosedLoop loop : loops) {
-      loop.awaitEnd();
-    }
-    return result(measured, clientCpu, cpu);
-  }
 
-  private LoadResult result(Duration measured, Duration clientCpu, Duration cpu) {
     Samples writes = new Samples();
     Samples reads = new Samples();
     long gap = 0;
     for (ClosedLoop loop : loops) {
+      loop.awaitEnd();
       writes.add(loop.writes());
       reads.add(loop.reads());
       gap = Math.max(gap, loop.longestGapNanos());

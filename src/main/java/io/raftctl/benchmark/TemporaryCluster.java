@@ -13,14 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// A cluster that is deleted when it is closed, or when this process ends.
-public final class TemporaryCluster implements AutoCloseable {
+public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
   private static final Duration SETTLED_TIMEOUT = Duration.ofSeconds(30);
-
-  private final LocalCluster cluster;
-
-  TemporaryCluster(LocalCluster cluster) {
-    this.cluster = cluster;
-  }
 
   public Endpoints endpoints() {
     return Endpoints.parse(String.join(",", cluster.endpoints()), "bench");
@@ -53,10 +47,6 @@ public final class TemporaryCluster implements AutoCloseable {
             () ->
                 ClusterException.unavailable(
                     "the cluster has no leader", "try again on a machine with less load"));
-  }
-
-  public LocalCluster cluster() {
-    return cluster;
   }
 
   /// Ends the nodes and deletes their data, also after an interrupt.

@@ -14,18 +14,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Writes the man pages from the model of all commands, in the language of `man` (see man(7)).
-final class ManPages {
+///
+/// @param version shown below each page
+record ManPages(String version) {
   /// groff takes its input for Latin-1, so other characters need an escape.
   private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
 
   private static final String EXAMPLES = "Examples:";
-
-  private final String version;
-
-  /// @param version shown below each page
-  ManPages(String version) {
-    this.version = version;
-  }
 
   /// The page of each command and the overview, by the name of its file.
   SortedMap<String, String> all() {

@@ -1,11 +1,14 @@
 package io.raftctl.torture;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
+import io.raftctl.linearizability.Checker;
 import io.raftctl.linearizability.History;
 import io.raftctl.linearizability.Operation;
 import io.raftctl.linearizability.Verdict;
+import io.raftctl.linearizability.model.Models;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
 import io.raftctl.torture.chart.Span;
@@ -50,12 +53,14 @@ public final class Torture {
   /// One command in this many comes from the workload; the others come from the counters.
   private static final int WORKLOAD_SHARE = 4;
 
+  /// The time limit of the check of a round's history, which usually takes milliseconds.
+  private static final Duration CHECK_TIME_MAX = Duration.ofMinutes(2);
+
   private final RunClock clock;
   private final TorturePlan plan;
   private final ResponseTimeline timeline;
   private final RoundListener listener;
   private final Recorder recorder;
-  private final HistoryChecker histories;
   private final Target target;
   private final Endpoints endpoints;
   private final Nemesis nemesis;
@@ -79,7 +84,6 @@ public final class Torture {
     this.timeline = timeline;
     this.listener = listener;
     this.recorder = new Recorder(clock);
-    this.histories = new HistoryChecker(plan.workload().model());
     this.endpoints = target.endpoints();
     Random seeded = new Random(plan.seed());
     this.order = new Random(seeded.nextLong());
@@ -225,7 +229,11 @@ public final class Torture {
 
   private Optional<TortureResult> check(int number, History history)
       throws ClusterException, InterruptedException {
-    return switch (histories.check(history)) {
+    Runtime machine = Runtime.getRuntime();
+    Checker checker = new Checker(machine.availableProcessors(), machine.maxMemory() / 4);
+    Deadline deadline = Deadline.after(CHECK_TIME_MAX);
+    Models model = plan.workload().model();
+    return switch (checker.check(model.model(), history.operations(), deadline::isOver)) {
       case Verdict.Linearizable _ -> Optional.empty();
       case Verdict.Illegal illegal ->
           Optional.of(new TortureResult.NotLinearizable(number, history, illegal, target.keep()));

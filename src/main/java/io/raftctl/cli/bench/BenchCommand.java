@@ -1,12 +1,11 @@
 package io.raftctl.cli.bench;
 
 import io.raftctl.benchmark.ClusterLauncher;
+import io.raftctl.benchmark.ClusterTimes;
 import io.raftctl.benchmark.CommandTimes;
-import io.raftctl.benchmark.Failovers;
-import io.raftctl.benchmark.IdleCost;
 import io.raftctl.benchmark.Load;
+import io.raftctl.benchmark.LoadResult;
 import io.raftctl.benchmark.LoadRun;
-import io.raftctl.benchmark.StartTimes;
 import io.raftctl.benchmark.TemporaryCluster;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -65,7 +64,7 @@ public final class BenchCommand extends Subcommand {
       syntax.duration(
           "--warmup",
           "Time before the measurement (default: %ds; idle %ds)."
-              .formatted(WARM_UP.toSeconds(), IdleCost.SETTLE.toSeconds()));
+              .formatted(WARM_UP.toSeconds(), ClusterTimes.SETTLE.toSeconds()));
   private final OptionSpec time =
       syntax.duration("--time", "Time of the measurement (default: 10s).");
   private final OptionSpec timeout =
@@ -102,12 +101,13 @@ public final class BenchCommand extends Subcommand {
     Bench bench = Bench.valueOf(Options.valueOr(what, "load").toUpperCase(Locale.ROOT));
     check(bench);
     ClusterLauncher clusters = launcher(bench, report.console());
+    ClusterTimes times = new ClusterTimes(clusters);
     BenchReport to = new BenchReport(report, bench.word());
     return switch (bench) {
       case LOAD -> load(clusters, report);
-      case START -> to.timings(StartTimes.measure(clusters, runs(5)));
-      case FAILOVER -> to.timings(Failovers.measure(clusters, runs(10)));
-      case IDLE -> to.idle(IdleCost.measure(clusters, warmUp(bench), time()));
+      case START -> to.timings(times.start(runs(5)));
+      case FAILOVER -> to.timings(times.failover(runs(10)));
+      case IDLE -> to.idle(times.idle(warmUp(bench), time()));
       case COMMAND -> command(clusters, to, report.console());
     };
   }
@@ -116,13 +116,13 @@ public final class BenchCommand extends Subcommand {
       throws ClusterException, InterruptedException {
     Endpoints running = running(report.console());
     if (running != null) {
-      LoadRun.Ending ending = LoadRun.run(settings(), running, timeout(), () -> Duration.ZERO);
-      return new LoadReport(report, null).print(ending);
+      LoadResult result = LoadRun.run(settings(), running, timeout(), () -> Duration.ZERO);
+      return new LoadReport(report, null).print(result);
     }
     Load load = settings(); // Checked before anything is started.
     try (TemporaryCluster cluster = clusters.start()) {
-      LoadRun.Ending ending = LoadRun.run(load, cluster.endpoints(), timeout(), cluster::cpuOfAll);
-      return new LoadReport(report, clusters).print(ending);
+      LoadResult result = LoadRun.run(load, cluster.endpoints(), timeout(), cluster::cpuOfAll);
+      return new LoadReport(report, clusters).print(result);
     }
   }
 
@@ -208,7 +208,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   private Duration warmUp(Bench bench) {
-    return Options.valueOr(warmUp, bench == Bench.IDLE ? IdleCost.SETTLE : WARM_UP);
+    return Options.valueOr(warmUp, bench == Bench.IDLE ? ClusterTimes.SETTLE : WARM_UP);
   }
 
   private Duration time() {

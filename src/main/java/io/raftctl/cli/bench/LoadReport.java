@@ -1,16 +1,14 @@
 package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.Problem;
 import io.raftctl.benchmark.ClusterLauncher;
 import io.raftctl.benchmark.Load;
 import io.raftctl.benchmark.LoadResult;
-import io.raftctl.benchmark.LoadRun;
 import io.raftctl.benchmark.Samples;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.Outcome;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -18,32 +16,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param own the launcher of the temporary cluster; null if the load ran on an existing cluster
 record LoadReport(Report report, @Nullable ClusterLauncher own) {
-  ExitCode print(LoadRun.Ending ending) {
-    return switch (ending) {
-      case LoadRun.Refused(Outcome first) -> refused(first);
-      case LoadRun.Measured(LoadResult result) -> {
-        if (report.json()) {
-          report.line(json(result));
-        } else {
-          text(result);
-        }
-        yield result.done() > 0
-            ? ExitCode.DONE
-            : report.negative("negative", "no request succeeded", "see 'raftctl status'");
-      }
-    };
-  }
-
-  private ExitCode refused(Outcome first) {
-    return switch (first) {
-      case Outcome.Done done ->
-          report.negative(
-              "negative",
-              "the cluster refused a write: " + done.reply(),
-              "bench needs a state machine that knows 'put'");
-      case Outcome.NotApplied(var _, Problem problem) -> report.fail(problem);
-      case Outcome.Indeterminate unknown -> report.fail(unknown.problem());
-    };
+  ExitCode print(LoadResult result) {
+    if (report.json()) {
+      report.line(json(result));
+    } else {
+      text(result);
+    }
+    return result.done() > 0
+        ? ExitCode.DONE
+        : report.negative("negative", "no request succeeded", "see 'raftctl status'");
   }
 
   private void text(LoadResult result) {
@@ -51,7 +32,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         new Table("", "DONE", "PER SECOND", "P50 MS", "P90 MS", "P99 MS", "P99.9 MS", "MAX MS");
     row(table, "writes", result.writes(), result.measured());
     row(table, "reads", result.reads(), result.measured());
-    table.lines().forEach(report::line);
+    report.line(table.toString());
     report.line("failed " + result.failed() + ", outcome unknown " + result.unknown());
     Load load = result.load();
     report.line(
@@ -82,7 +63,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
     if (samples.latencies() > 0) {
       table.row(
           kind,
-          Long.toString(samples.done()),
+          samples.done(),
           "%.0f".formatted(samples.perSecond(measured)),
           "%.2f".formatted(samples.millis(50)),
           "%.2f".formatted(samples.millis(90)),
@@ -94,43 +75,38 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
 
   private JsonObject json(LoadResult result) {
     Load load = result.load();
-    JsonObject json = new JsonObject();
-    json.put("bench", "load");
-    json.put("nodes", own == null ? null : own.nodes());
-    json.put("fileSystem", own == null ? null : own.fileSystem());
-    json.put("clients", load.clients());
-    json.put("connections", load.connections());
-    json.put("keys", load.keys());
-    json.put("keyBytes", load.keyBytes());
-    json.put("valueBytes", load.valueBytes());
-    json.put("readsPercent", load.readsPercent());
-    json.put("warmUpSeconds", seconds(load.warmUp()));
-    json.put("measuredSeconds", seconds(result.measured()));
-    json.put("done", result.done());
-    json.put("donePerSecond", BenchReport.rounded(result.perSecond()));
-    json.put("failed", result.failed());
-    json.put("unknown", result.unknown());
-    json.put("longestGapMillis", BenchReport.millis(result.longestGap()));
-    json.put("clientCpuMicrosPerRequest", perRequest(result, result.clientCpu()));
-    json.put(
-        "nodesCpuMicrosPerRequest", own == null ? null : perRequest(result, result.nodesCpu()));
-    json.put("writes", json(result.writes(), result.measured()));
-    json.put("reads", json(result.reads(), result.measured()));
-    return json;
+    return Json.of("bench", "load")
+        .and("nodes", own == null ? null : own.nodes())
+        .and("fileSystem", own == null ? null : own.fileSystem())
+        .and("clients", load.clients())
+        .and("connections", load.connections())
+        .and("keys", load.keys())
+        .and("keyBytes", load.keyBytes())
+        .and("valueBytes", load.valueBytes())
+        .and("readsPercent", load.readsPercent())
+        .and("warmUpSeconds", seconds(load.warmUp()))
+        .and("measuredSeconds", seconds(result.measured()))
+        .and("done", result.done())
+        .and("donePerSecond", BenchReport.rounded(result.perSecond()))
+        .and("failed", result.failed())
+        .and("unknown", result.unknown())
+        .and("longestGapMillis", BenchReport.millis(result.longestGap()))
+        .and("clientCpuMicrosPerRequest", perRequest(result, result.clientCpu()))
+        .and("nodesCpuMicrosPerRequest", own == null ? null : perRequest(result, result.nodesCpu()))
+        .and("writes", json(result.writes(), result.measured()))
+        .and("reads", json(result.reads(), result.measured()));
   }
 
   private static JsonObject json(Samples samples, Duration measured) {
-    JsonObject json = new JsonObject();
-    json.put("done", samples.done());
-    json.put("donePerSecond", BenchReport.rounded(samples.perSecond(measured)));
-    json.put("failed", samples.failed());
-    json.put("unknown", samples.unknown());
-    json.put("p50Millis", samples.millis(50));
-    json.put("p90Millis", samples.millis(90));
-    json.put("p99Millis", samples.millis(99));
-    json.put("p999Millis", samples.millis(99.9));
-    json.put("maxMillis", samples.millisMax());
-    return json;
+    return Json.of("done", samples.done())
+        .and("donePerSecond", BenchReport.rounded(samples.perSecond(measured)))
+        .and("failed", samples.failed())
+        .and("unknown", samples.unknown())
+        .and("p50Millis", samples.millis(50))
+        .and("p90Millis", samples.millis(90))
+        .and("p99Millis", samples.millis(99))
+        .and("p999Millis", samples.millis(99.9))
+        .and("maxMillis", samples.millisMax());
   }
 
   private static double perRequest(LoadResult result, Duration cpu) {

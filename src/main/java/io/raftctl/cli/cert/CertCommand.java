@@ -1,15 +1,14 @@
 package io.raftctl.cli.cert;
 
 import com.grack.nanojson.JsonArray;
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.FileErrors;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -103,8 +101,6 @@ public final class CertCommand extends Subcommand {
       };
     } catch (NoSuchFileException e) {
       return report.failed("there is no directory " + place, "make it with 'raftctl cert init'");
-    } catch (IOException e) {
-      return report.fail(FileErrors.problem(e));
     }
   }
 
@@ -183,9 +179,7 @@ public final class CertCommand extends Subcommand {
     List<CertificateAuthority.Issued> all = CertificateAuthority.list(place);
     CertificateAuthority authority = CertificateAuthority.open(place);
     for (String name : wanted) {
-      Optional<CertificateAuthority.Issued> found =
-          all.stream().filter(it -> it.name().equals(name)).findFirst();
-      if (found.isEmpty() || found.get().isAuthority()) {
+      if (all.stream().noneMatch(it -> it.name().equals(name) && !it.isAuthority())) {
         return report.misused(
             "there is no certificate '" + name + "' to renew", "see 'raftctl cert ls'");
       }
@@ -199,32 +193,24 @@ public final class CertCommand extends Subcommand {
   }
 
   private static ExitCode list(Path place, Report report) throws IOException {
-    List<CertificateAuthority.Issued> all = CertificateAuthority.list(place);
-    if (report.json()) {
-      JsonArray certificates = new JsonArray();
-      for (CertificateAuthority.Issued issued : all) {
-        JsonObject certificate = new JsonObject();
-        certificate.put("name", issued.name());
-        certificate.put("nodes", new JsonArray(issued.names().nodes()));
-        certificate.put("clients", new JsonArray(issued.names().clients()));
-        certificate.put("hosts", new JsonArray(issued.names().hosts()));
-        certificate.put(
-            "roles", new JsonArray(issued.names().roles().stream().map(ClientRole::text).toList()));
-        certificate.put("ends", issued.ends().toString());
-        certificates.add(certificate);
-      }
-      report.line(JsonObject.builder().value("certificates", certificates).done());
-      return ExitCode.DONE;
-    }
     Table table = new Table("NAME", "HOLDER", "HOSTS", "ENDS");
-    for (CertificateAuthority.Issued issued : all) {
+    JsonArray certificates = new JsonArray();
+    for (CertificateAuthority.Issued issued : CertificateAuthority.list(place)) {
+      CertifiedName holder = issued.names();
       table.row(
           issued.name(),
-          issued.isAuthority() ? "authority" : issued.names().toString(),
-          String.join(",", issued.names().hosts()),
-          issued.ends().toString());
+          issued.isAuthority() ? "authority" : holder,
+          String.join(",", holder.hosts()),
+          issued.ends());
+      certificates.add(
+          Json.of("name", issued.name())
+              .and("nodes", holder.nodes())
+              .and("clients", holder.clients())
+              .and("hosts", holder.hosts())
+              .and("roles", holder.roles().stream().map(ClientRole::text).toList())
+              .and("ends", issued.ends().toString()));
     }
-    table.lines().forEach(report::line);
+    report.print(table, Json.of("certificates", certificates));
     return ExitCode.DONE;
   }
 }

@@ -1,9 +1,9 @@
 package io.raftctl.cli.check;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.FileErrors;
 import io.raftctl.linearizability.History;
@@ -23,34 +23,17 @@ import java.util.List;
 import java.util.Locale;
 
 /// Prints a verdict as text or JSON, and writes its page.
-final class CheckReport {
+///
+/// @param isPageRequested whether to write the page also without a counterexample
+record CheckReport(
+    Report report,
+    String source,
+    History history,
+    Models model,
+    Path page,
+    boolean isPageRequested) {
   /// The text shows the last operations only; the page and JSON have all of them.
   private static final int OPERATIONS_SHOWN = 12;
-
-  private final Report report;
-  private final String source;
-  private final History history;
-  private final Models model;
-  private final Path page;
-  private final boolean isPageRequested;
-  private final boolean inNanos;
-
-  /// @param isPageRequested whether to write the page also without a counterexample
-  CheckReport(
-      Report report,
-      String source,
-      History history,
-      Models model,
-      Path page,
-      boolean isPageRequested) {
-    this.report = report;
-    this.source = source;
-    this.history = history;
-    this.model = model;
-    this.page = page;
-    this.isPageRequested = isPageRequested;
-    this.inNanos = history.needsNanos();
-  }
 
   ExitCode print(Verdict verdict, Duration took) {
     return switch (verdict) {
@@ -87,14 +70,12 @@ final class CheckReport {
   }
 
   private JsonObject json(String verdict, Duration took) {
-    JsonObject json = new JsonObject();
-    json.put("verdict", verdict);
-    json.put("model", model.word());
-    json.put("operations", history.operations().size());
-    json.put("clients", clients());
-    json.put("keys", keys());
-    json.put("seconds", took.toMillis() / 1e3);
-    return json;
+    return Json.of("verdict", verdict)
+        .and("model", model.word())
+        .and("operations", history.operations().size())
+        .and("clients", clients())
+        .and("keys", keys())
+        .and("seconds", took.toMillis() / 1e3);
   }
 
   private ExitCode print(Unknown unknown, Duration took) {
@@ -117,11 +98,7 @@ final class CheckReport {
     if (isPageRequested && write(VerdictPage.html(title(), text))) {
       json.put("page", page.toString());
     }
-    if (report.json()) {
-      report.line(json);
-    } else {
-      report.line(text);
-    }
+    report.print(text, json);
   }
 
   private ExitCode print(Illegal illegal, Duration took) {
@@ -154,7 +131,7 @@ final class CheckReport {
       JsonObject json = json("not linearizable", took);
       json.put("key", illegal.key());
       json.put("unexplained", json(illegal.unexplained()));
-      json.put("prefix", new JsonArray(prefix.stream().map(this::json).toList()));
+      json.put("prefix", prefix.stream().map(this::json).toList());
       json.put("page", drawn);
       if (!reason.isEmpty()) {
         json.put("reason", reason);
@@ -191,12 +168,10 @@ final class CheckReport {
   }
 
   private JsonObject json(Operation operation) {
-    JsonObject json = new JsonObject();
-    json.put("client", operation.client());
-    json.put("operation", operation.toString());
-    json.put("call", operation.call());
-    json.put("return", operation.end() == Operation.OPEN ? null : operation.end());
-    return json;
+    return Json.of("client", operation.client())
+        .and("operation", operation.toString())
+        .and("call", operation.call())
+        .and("return", operation.end() == Operation.OPEN ? null : operation.end());
   }
 
   private static String of(String key) {
@@ -208,7 +183,8 @@ final class CheckReport {
       return "…";
     }
     return switch (history.timeUnit()) {
-      case NANOS -> inNanos ? time + " ns" : String.format(Locale.ROOT, "%.3f ms", time / 1e6);
+      case NANOS ->
+          history.needsNanos() ? time + " ns" : String.format(Locale.ROOT, "%.3f ms", time / 1e6);
       case LINES -> "line " + time;
       case MAPS -> "map " + time;
     };

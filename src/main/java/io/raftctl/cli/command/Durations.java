@@ -1,6 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.script.Times;
+import java.math.BigDecimal;
 import java.time.Duration;
 
 /// The times that options take, within their limits: `300ms`, `5s`, `1.5s`, `2m`.
@@ -26,6 +27,18 @@ public final class Durations {
     }
     throw new IllegalArgumentException(
         "'%s' is not a duration from %s to %s, such as %s".formatted(text, min, max, examples));
+  }
+
+  /// The microseconds of a decimal number of `ms`, `s`, `m` or `h`.
+  public static long micros(String number, String unit) {
+    long micros =
+        switch (unit) {
+          case "ms" -> 1_000L;
+          case "s" -> 1_000_000L;
+          case "m" -> 60_000_000L;
+          default -> 3_600_000_000L;
+        };
+    return new BigDecimal(number).multiply(BigDecimal.valueOf(micros)).longValue();
   }
 
   /// @return 0 if the text is not a duration

@@ -33,8 +33,7 @@ public final class EventRecording implements EventSink, KeptEvents {
   /// At least this many of the newest events are kept without a gap.
   private final int newestMin;
 
-  /// Of the events left by previous thinnings, those beyond this number are dropped, the oldest
-  /// first, except in the chosen period.
+  /// The limit of old events to keep. The oldest are dropped first, except in the chosen period.
   private final int earlierMax;
 
   // Guarded by this.
@@ -238,9 +237,8 @@ public final class EventRecording implements EventSink, KeptEvents {
 
   /// The events since a moment, after the state of each node at that moment.
   private List<RecordedEvent> from(long fromMicros) throws IOException {
-    events.sort(
-        Comparator.comparingLong(
-            RecordedEvent::atMicros)); // `take` may append events older than those of `add`.
+    // `take` may append events older than those of `add`.
+    events.sort(Comparator.comparingLong(RecordedEvent::atMicros));
     ThinnedEvents shown = new ThinnedEvents();
     int first = 0;
     while (first < events.size() && events.get(first).atMicros() < fromMicros) {

@@ -5,6 +5,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -20,18 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs in this process, until a signal stops it or it stops itself.
-public final class ForegroundNode {
+public record ForegroundNode(NodeSettings settings, Report report, NodeServer server) {
   private static final long LAST_REPLIES_MILLIS = 1000;
-
-  private final NodeSettings settings;
-  private final Report report;
-  private final NodeServer server;
-
-  private ForegroundNode(NodeSettings settings, Report report, NodeServer server) {
-    this.settings = settings;
-    this.report = report;
-    this.server = server;
-  }
 
   /// Starts the node. From then on a signal ends the process cleanly.
   ///
@@ -54,10 +45,6 @@ public final class ForegroundNode {
     return new ForegroundNode(settings, report, server);
   }
 
-  public NodeServer server() {
-    return server;
-  }
-
   /// Writes a line to the log of a node, which is standard error.
   public static void log(Console console, String id, String line) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -66,14 +53,12 @@ public final class ForegroundNode {
 
   /// The node's id, cluster, addresses and data directory, for `-o json`.
   public JsonObject json() {
-    JsonObject json = new JsonObject();
-    json.put("cluster", settings.cluster());
-    json.put("id", settings.id().toString());
-    json.put("address", String.valueOf(server.address()));
-    json.put("listen", server.listening().toString());
-    json.put("http", server.http().toString());
-    json.put("data", settings.data().toAbsolutePath().normalize().toString());
-    return json;
+    return Json.of("cluster", settings.cluster())
+        .and("id", settings.id().toString())
+        .and("address", String.valueOf(server.address()))
+        .and("listen", server.listening().toString())
+        .and("http", server.http().toString())
+        .and("data", settings.data().toAbsolutePath().normalize().toString());
   }
 
   /// Waits until the node stops itself, and reports the reason.

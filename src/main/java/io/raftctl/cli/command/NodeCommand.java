@@ -76,11 +76,7 @@ public final class NodeCommand extends Subcommand {
     if (options.exitWithStdin()) {
       Thread.ofPlatform().daemon().name("stdin").start(() -> exitAtEndOf(console.in()));
     }
-    if (report.json()) {
-      report.line(node.json());
-    } else {
-      report.line(server.readyLine());
-    }
+    report.print(server.readyLine(), node.json());
     console.out().flush();
     return node.awaitFailure(
         "run 'raftctl member remove %s' if it is still a member, and start it on an empty directory"

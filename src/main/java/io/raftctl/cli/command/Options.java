@@ -140,6 +140,21 @@ public final class Options {
     return Boolean.TRUE.equals(flag.getValue());
   }
 
+  /// The whole number in a text.
+  ///
+  /// @throws IllegalArgumentException with the message `refusal` if there is none within the limits
+  public static long wholeNumber(String text, long min, long max, String refusal) {
+    try {
+      long number = Long.parseLong(text);
+      if (number >= min && number <= max) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      // Reported below, like a number out of range.
+    }
+    throw new IllegalArgumentException(refusal);
+  }
+
   /// The value of an option or a parameter, or `standard` if it is not given.
   public static <T> T valueOr(ArgSpec argument, T standard) {
     T value = argument.getValue();

@@ -1,6 +1,7 @@
 package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.server.live.LocalEvents;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -35,11 +36,9 @@ final class ThinnedEvents {
 
   void keep(RecordedEvent event) {
     if (missing > 0 && !kept.isEmpty()) {
-      JsonObject gap = new JsonObject();
-      gap.put("at", missingFromMicros);
-      gap.put("what", "gap");
-      gap.put("count", missing);
-      kept.add(RecordedEvent.of(gap));
+      kept.add(
+          RecordedEvent.of(
+              Json.of("at", missingFromMicros).and("what", "gap").and("count", missing)));
     }
     addChanges(event.atMicros());
     kept.add(event);
@@ -49,13 +48,9 @@ final class ThinnedEvents {
   void addChanges(long atMicros) {
     missing = 0;
     changes.forEach(
-        (node, state) -> {
-          JsonObject event = new JsonObject();
-          event.put("at", atMicros);
-          event.put("node", node);
-          event.put("now", state);
-          kept.add(RecordedEvent.of(event));
-        });
+        (node, state) ->
+            kept.add(
+                RecordedEvent.of(Json.of("at", atMicros).and("node", node).and("now", state))));
     changes.clear();
   }
 
@@ -75,8 +70,8 @@ final class ThinnedEvents {
   void drop(RecordedEvent event) throws IOException {
     missingFromMicros = missing == 0 ? event.atMicros() : missingFromMicros;
     JsonObject json = event.json();
-    missing +=
-        json.getLong("count", 1); // The event may itself be a gap that counts missing events.
+    // The event may itself be a gap that counts missing events.
+    missing += json.getLong("count", 1);
     apply(json, changes);
     if (Set.of("appends", "holds").contains(json.getString("what", ""))) {
       entries.addLast(json);

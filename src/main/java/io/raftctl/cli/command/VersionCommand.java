@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,19 +17,15 @@ public final class VersionCommand extends Subcommand {
 
   @Override
   public ExitCode run(Report report) throws IOException {
-    Properties build = build();
-    String version = version();
-    String commit = build.getProperty("commit", "unknown");
-    String java = String.valueOf(Runtime.version());
-    if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("version", version);
-      json.put("commit", commit);
-      json.put("java", java);
-      json.put("aotCache", usesCache());
-      report.line(json);
+    String commit = build().getProperty("commit", "unknown");
+    if (report.json()) { // The text does not wait for usesCache(), which is slow.
+      report.line(
+          Json.of("version", version())
+              .and("commit", commit)
+              .and("java", String.valueOf(Runtime.version()))
+              .and("aotCache", usesCache()));
     } else {
-      report.line("raftctl " + version + " (" + commit + ")");
+      report.line("raftctl " + version() + " (" + commit + ")");
     }
     return ExitCode.DONE;
   }

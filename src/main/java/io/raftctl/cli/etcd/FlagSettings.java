@@ -1,6 +1,7 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeSettings;
@@ -9,7 +10,6 @@ import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -159,15 +159,7 @@ final class FlagSettings {
     Duration sum = Duration.ZERO;
     int end = 0;
     while (parts.find() && parts.start() == end) {
-      long unitMillis =
-          switch (parts.group(2)) {
-            case "ms" -> 1;
-            case "s" -> 1_000;
-            case "m" -> 60_000;
-            default -> 3_600_000;
-          };
-      BigDecimal millis = new BigDecimal(parts.group(1)).multiply(BigDecimal.valueOf(unitMillis));
-      sum = sum.plusMillis(millis.longValue());
+      sum = sum.plusMillis(Durations.micros(parts.group(1), parts.group(2)) / 1_000);
       end = parts.end();
     }
     if (end < text.length() || sum.toSeconds() < 1) {

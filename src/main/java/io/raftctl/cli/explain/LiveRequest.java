@@ -15,15 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /// Explains the outcome of a request to a running cluster. The exit codes are those of `outcome`.
-final class LiveRequest {
-  private final ClusterClient cluster;
-  private final Report report;
-
-  LiveRequest(ClusterClient cluster, Report report) {
-    this.cluster = cluster;
-    this.report = report;
-  }
-
+record LiveRequest(ClusterClient cluster, Report report) {
   ExitCode explain(RequestId id) throws ClusterException {
     String name = id.toString();
     return switch (cluster.outcome(id, 0, false)) {

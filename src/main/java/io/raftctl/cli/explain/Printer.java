@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.page.explanation.ExplainedRun;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Prints the explanation of a subject, and the last events that concern it.
 final class Printer {
@@ -135,27 +135,16 @@ final class Printer {
   private JsonObject json(List<Explanation> explanations, List<Moment> moments) {
     JsonArray about = new JsonArray();
     for (Explanation explanation : explanations) {
-      JsonArray sentences = new JsonArray();
-      explanation.sentences().forEach(it -> sentences.add(json(null, it)));
-      JsonObject json = new JsonObject();
-      json.put("title", explanation.title());
-      json.put("sentences", sentences);
-      about.add(json);
+      List<JsonObject> sentences =
+          explanation.sentences().stream().map(it -> add(it, new JsonObject())).toList();
+      about.add(Json.of("title", explanation.title()).and("sentences", sentences));
     }
-    JsonArray events = new JsonArray();
-    moments.forEach(it -> events.add(json(it.atMicros(), it.sentence())));
-    JsonObject json = new JsonObject();
-    json.put("at", nowMicros);
-    json.put("explanations", about);
-    json.put("events", events);
-    return json;
+    List<JsonObject> events =
+        moments.stream().map(it -> add(it.sentence(), Json.of("at", it.atMicros()))).toList();
+    return Json.of("at", nowMicros).and("explanations", about).and("events", events);
   }
 
-  private static JsonObject json(@Nullable Long atMicros, Sentence sentence) {
-    JsonObject json = new JsonObject();
-    if (atMicros != null) {
-      json.put("at", atMicros);
-    }
+  private static JsonObject add(Sentence sentence, JsonObject json) {
     json.put("text", sentence.text());
     json.put("rule", sentence.rule().isEmpty() ? null : sentence.rule());
     return json;

@@ -1,7 +1,9 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.cli.command.Durations;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,15 +21,7 @@ final class RunTime {
       throw new IllegalArgumentException(
           "'" + text + "' is not a moment of a run, such as 450ms, 12.3s or 12.3");
     }
-    String unit = shape.group(2);
-    long micros =
-        switch (unit == null ? "s" : unit) {
-          case "ms" -> 1_000L;
-          case "s" -> 1_000_000L;
-          case "m" -> 60_000_000L;
-          default -> 3_600_000_000L;
-        };
-    return new BigDecimal(shape.group(1)).multiply(BigDecimal.valueOf(micros)).longValue();
+    return Durations.micros(shape.group(1), Objects.requireNonNullElse(shape.group(2), "s"));
   }
 
   /// The time since an event, such as `12.3s ago`.

@@ -1,5 +1,6 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.cli.command.Options;
 import io.raftctl.raft.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +48,7 @@ sealed interface Subject {
   }
 
   private static long index(String text) {
-    try {
-      long index = Long.parseLong(text);
-      if (index > 0) {
-        return index;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below, like a number that is too small.
-    }
-    throw new IllegalArgumentException("'" + text + "' is not an index; the first one is 1");
+    return Options.wholeNumber(
+        text, 1, Long.MAX_VALUE, "'" + text + "' is not an index; the first one is 1");
   }
 }

@@ -1,8 +1,8 @@
 package io.raftctl.cli.local;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
@@ -20,27 +20,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The actions for existing clusters: ls, attach, stop, rm.
-final class ClusterActions {
+///
+/// @param script the file with the lines for `attach`, or `-` for standard input. If it is null, a
+///   prompt opens on a terminal; without a terminal, standard input is read
+/// @param target the name or the directory of a cluster, or null
+record ClusterActions(
+    ClusterRegistry registry,
+    ClusterSession session,
+    @Nullable String script,
+    @Nullable String target) {
   static final List<String> NAMES = List.of("ls", "attach", "stop", "rm");
-
-  private final ClusterRegistry registry;
-  private final ClusterSession session;
-  private final @Nullable String script;
-  private final @Nullable String target;
-
-  /// @param script the file with the lines for `attach`, or `-` for standard input. If it is null,
-  ///   a prompt opens on a terminal; without a terminal, standard input is read
-  /// @param target the name or the directory of a cluster, or null
-  ClusterActions(
-      ClusterRegistry registry,
-      ClusterSession session,
-      @Nullable String script,
-      @Nullable String target) {
-    this.registry = registry;
-    this.session = session;
-    this.script = script;
-    this.target = target;
-  }
 
   ExitCode run(String action, Report report) throws ClusterException, IOException {
     return switch (action) {
@@ -53,14 +42,6 @@ final class ClusterActions {
 
   private ExitCode list(Report report) throws ClusterException {
     List<ClusterDescription> clusters = target == null ? registry.list() : registry.find(target);
-    if (report.json()) {
-      JsonArray array = new JsonArray();
-      clusters.forEach(cluster -> array.add(withState(cluster)));
-      JsonObject json = new JsonObject();
-      json.put("clusters", array);
-      report.line(json);
-      return ExitCode.DONE;
-    }
     Table table = new Table("NAME", "STATE", "NODES", "ENDPOINTS", "DIRECTORY");
     for (ClusterDescription cluster : clusters) {
       long up = cluster.nodes().stream().filter(NodeDescription::running).count();
@@ -69,9 +50,10 @@ final class ClusterActions {
           cluster.state().word(),
           up + "/" + cluster.nodes().size(),
           cluster.endpoints(),
-          cluster.directory().toString());
+          cluster.directory());
     }
-    table.lines().forEach(report::line);
+    report.print(
+        table, Json.of("clusters", clusters.stream().map(ClusterActions::withState).toList()));
     return ExitCode.DONE;
   }
 
@@ -98,13 +80,7 @@ final class ClusterActions {
   }
 
   private static ExitCode print(String done, ClusterDescription cluster, Report report) {
-    if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put(done, cluster.name());
-      report.line(json);
-    } else {
-      report.line(done + " " + cluster.name());
-    }
+    report.print(done + " " + cluster.name(), Json.of(done, cluster.name()));
     return ExitCode.DONE;
   }
 
@@ -161,9 +137,8 @@ final class ClusterActions {
   }
 
   private static JsonObject withState(ClusterDescription cluster) {
-    JsonObject json = new JsonObject();
-    json.put("state", cluster.state().word());
-    json.put("directory", cluster.directory().toString());
+    JsonObject json =
+        Json.of("state", cluster.state().word()).and("directory", cluster.directory().toString());
     json.putAll(ClusterJson.toJson(cluster));
     return json;
   }

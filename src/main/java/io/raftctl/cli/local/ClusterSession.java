@@ -32,7 +32,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// One session with a running cluster: an interactive prompt, or a script.
-final class ClusterSession {
+///
+/// @param opens whether the page of the cluster is opened in a browser
+record ClusterSession(Report report, Function<Report, CommandLine> commandLine, boolean opens) {
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(20);
   private static final int LOOKAHEAD_CHARS = 1 << 16;
   private static final Pattern SAVE = Pattern.compile("^\\s*save\\s", Pattern.MULTILINE);
@@ -44,32 +46,19 @@ final class ClusterSession {
   /// @param name the name of the script in messages; empty for standard input
   record Input(@Nullable BufferedReader lines, String name) {}
 
-  private final Report report;
-  private final Console console;
-  private final Function<Report, CommandLine> commandLine;
-  private final boolean opens;
-
-  /// @param opens whether the page of the cluster is opened in a browser
-  ClusterSession(Report report, Function<Report, CommandLine> commandLine, boolean opens) {
-    this.report = report;
-    this.console = report.console();
-    this.commandLine = commandLine;
-    this.opens = opens;
-  }
-
   /// Opens the source before anything is started.
   ///
   /// @param script a file, or `-` for standard input. If it is null, a prompt opens on a terminal;
   ///   without a terminal, standard input is read
   Input open(@Nullable String script) throws ClusterException {
-    if (script == null && isTerminal()) {
+    if (script == null && Console.hasTerminal()) {
       return new Input(null, "");
     }
     if (script == null || script.equals("-")) {
-      return new Input(TextInput.lines(console.in()), console.inputName());
+      return new Input(TextInput.lines(report.console().in()), report.console().inputName());
     }
     try {
-      String text = TextInput.read(console.directory().resolve(script));
+      String text = TextInput.read(report.console().directory().resolve(script));
       return new Input(new BufferedReader(new StringReader(text)), script);
     } catch (CharacterCodingException e) {
       throw ClusterException.usage(script + " is not valid UTF-8", TextInput.ADVICE);
@@ -123,11 +112,11 @@ final class ClusterSession {
     if (report.json()) {
       report.line(ClusterJson.toJson(description));
     } else {
-      describe(cluster, pageOf(description), console.out());
+      describe(cluster, pageOf(description), report.console().out());
       report.line("end it with: raftctl local-cluster stop " + description.name());
     }
     if (opens) {
-      open(() -> new PageOpener(console.env()).open(pageOf(description)));
+      open(() -> new PageOpener(report.console().env()).open(pageOf(description)));
     }
     return ExitCode.DONE;
   }
@@ -156,7 +145,7 @@ final class ClusterSession {
   private ExitCode runSession(LocalCluster cluster, Input input, String farewell, String outcome)
       throws ClusterException, IOException {
     BufferedReader lines = input.lines();
-    try (SessionPages pages = new SessionPages(cluster, console)) {
+    try (SessionPages pages = new SessionPages(cluster, report.console())) {
       if (lines != null && isToSave(lines)) {
         boolean _ = pages.record(); // If events are late, `save` waits again.
       }
@@ -192,10 +181,11 @@ final class ClusterSession {
       throws ClusterException, IOException {
     BufferedReader lines = input.lines();
     Transcript transcript = new Transcript();
-    PrintStream out = console.out();
-    PrintStream err = console.err();
+    PrintStream out = report.console().out();
+    PrintStream err = report.console().err();
     PrintStream errors = lines == null ? transcript.over(err) : transcript.heldBack();
-    Report recorded = new Report(console.writing(transcript.over(out), errors), report.json());
+    Report recorded =
+        new Report(report.console().writing(transcript.over(out), errors), report.json());
     CommandLine commands = commandLine.apply(recorded);
     Interpreter interpreter =
         new Interpreter(
@@ -219,7 +209,7 @@ final class ClusterSession {
       }
       return ExitCode.of(code);
     }
-    Path history = ClusterRegistry.stateFolder(console.env()).resolve("history");
+    Path history = ClusterRegistry.stateFolder(report.console().env()).resolve("history");
     new Prompt(interpreter, script, history).run();
     return ExitCode.DONE;
   }
@@ -246,11 +236,5 @@ final class ClusterSession {
     String kept = description.ephemeral() ? " (removed at the end)" : " (kept)";
     out.println("data and logs in " + description.directory() + kept);
     out.println("from another shell: export " + description.variables());
-  }
-
-  @SuppressWarnings("SystemConsoleNull") // In Java 25 it is null without a terminal.
-  private static boolean isTerminal() {
-    java.io.Console terminal = System.console();
-    return terminal != null && terminal.isTerminal();
   }
 }

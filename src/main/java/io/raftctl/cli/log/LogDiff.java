@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -175,30 +176,27 @@ final class LogDiff {
 
   private JsonObject json(
       long first, long sameUpTo, long committed, @Nullable Difference difference) {
-    JsonObject json = new JsonObject();
     JsonArray logs = new JsonArray();
     for (LogSource source : sources) {
-      JsonObject log = new JsonObject();
-      log.put("source", source.name());
-      log.put("firstIndex", source.firstIndex());
-      log.put("lastIndex", source.lastIndex());
-      log.put("inUse", source.isInUse());
-      logs.add(log);
+      logs.add(
+          Json.of("source", source.name())
+              .and("firstIndex", source.firstIndex())
+              .and("lastIndex", source.lastIndex())
+              .and("inUse", source.isInUse()));
     }
-    json.put("logs", logs);
-    json.put("comparedFrom", first);
-    json.put("sameUpTo", sameUpTo);
-    json.put("committedIndex", committed);
+    Json json =
+        Json.of("logs", logs)
+            .and("comparedFrom", first)
+            .and("sameUpTo", sameUpTo)
+            .and("committedIndex", committed);
     if (difference != null) {
-      JsonObject found = new JsonObject();
-      found.put("index", difference.index);
-      found.put("wrong", difference.wrong);
       JsonArray entries = new JsonArray();
-      for (LogEntry entry : difference.entries) {
-        entries.add(entry == null ? null : LogLine.json(entry));
-      }
-      found.put("entries", entries);
-      json.put("difference", found);
+      difference.entries.forEach(entry -> entries.add(entry == null ? null : LogLine.json(entry)));
+      json.put(
+          "difference",
+          Json.of("index", difference.index)
+              .and("wrong", difference.wrong)
+              .and("entries", entries));
     }
     return json;
   }

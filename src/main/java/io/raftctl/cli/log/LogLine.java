@@ -1,6 +1,7 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.client.LogEntry;
 import io.raftctl.store.ReadableText;
 import java.util.Base64;
@@ -54,10 +55,8 @@ final class LogLine {
   }
 
   static JsonObject json(LogEntry entry) {
-    JsonObject json = new JsonObject();
-    json.put("index", entry.index());
-    json.put("term", entry.term());
-    json.put("kind", entry.kind());
+    JsonObject json =
+        Json.of("index", entry.index()).and("term", entry.term()).and("kind", entry.kind());
     if (entry.requestId() != null) {
       json.put("requestId", entry.requestId());
     }

@@ -1,9 +1,9 @@
 package io.raftctl.cli.log;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -17,15 +17,7 @@ import java.util.List;
 
 /// `log verify`: checks the log, the snapshots, and the term and vote in data directories. Of
 /// running nodes, it reads all committed entries.
-final class LogVerify {
-  private final AdminClient cluster;
-  private final Report report;
-
-  LogVerify(AdminClient cluster, Report report) {
-    this.cluster = cluster;
-    this.report = report;
-  }
-
+record LogVerify(AdminClient cluster, Report report) {
   ExitCode verify(List<String> words) throws ClusterException, IOException {
     List<String> damaged = new ArrayList<>();
     for (String word : words) {
@@ -81,10 +73,7 @@ final class LogVerify {
   }
 
   private static JsonObject json(String word, Verification.Result result, boolean inUse) {
-    JsonObject json = new JsonObject();
-    json.put("source", word);
-    json.put("intact", result.intact());
-    json.put("inUse", inUse);
+    JsonObject json = Json.of("source", word).and("intact", result.intact()).and("inUse", inUse);
     Identity identity = result.identity();
     if (identity != null) {
       json.put("cluster", identity.cluster());
@@ -97,8 +86,8 @@ final class LogVerify {
       json.put("lastTerm", terms.last().term());
     }
     json.put("snapshotIndex", result.snapshotIndex());
-    json.put("findings", new JsonArray(result.findings()));
-    json.put("notes", new JsonArray(result.notes()));
+    json.put("findings", result.findings());
+    json.put("notes", result.notes());
     return json;
   }
 
@@ -143,13 +132,12 @@ final class LogVerify {
   private void printLive(String word, LiveLog log, Reading reading) {
     boolean intact = reading.finding.isEmpty();
     if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("source", word);
-      json.put("intact", intact);
-      json.put("firstIndex", log.firstIndex());
-      json.put("lastIndex", log.lastIndex());
-      json.put("findings", new JsonArray(intact ? List.of() : List.of(reading.finding)));
-      report.line(json);
+      report.line(
+          Json.of("source", word)
+              .and("intact", intact)
+              .and("firstIndex", log.firstIndex())
+              .and("lastIndex", log.lastIndex())
+              .and("findings", intact ? List.of() : List.of(reading.finding)));
     } else if (intact) {
       report.line(
           "%s is intact: %d committed entries up to %d, as the live node reads them"

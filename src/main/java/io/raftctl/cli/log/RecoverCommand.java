@@ -9,6 +9,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -242,10 +243,8 @@ public final class RecoverCommand extends Subcommand {
 
   private static JsonObject json(Plan plan, String target, Report report) {
     Survivor survivor = plan.survivor;
-    JsonObject json = new JsonObject();
-    json.put("dryRun", plan.dry);
-    json.put("cluster", plan.cluster);
-    json.put("id", plan.id.value());
+    JsonObject json =
+        Json.of("dryRun", plan.dry).and("cluster", plan.cluster).and("id", plan.id.value());
     Path path = report.console().directory().resolve(target);
     json.put("dataDir", path.toAbsolutePath().normalize().toString());
     json.put("term", survivor.newTerm());

@@ -9,6 +9,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -151,9 +152,7 @@ public final class FaultsCommand extends Subcommand {
 
     ExitCode end() {
       if (report.json() && !done.isEmpty()) {
-        JsonObject json = new JsonObject();
-        json.put("nodes", done);
-        report.line(json);
+        report.line(Json.of("nodes", done));
       }
       return problems.isEmpty() ? ExitCode.DONE : report.fail(together());
     }
@@ -177,10 +176,8 @@ public final class FaultsCommand extends Subcommand {
   }
 
   private static JsonObject json(String name, BlockedLinks faults) {
-    JsonObject json = new JsonObject();
-    json.put("id", name);
-    json.put("blocked", faults.blocked());
-    json.put("blockedLinks", new JsonArray(faults.blockedLinks()));
-    return json;
+    return Json.of("id", name)
+        .and("blocked", faults.blocked())
+        .and("blockedLinks", faults.blockedLinks());
   }
 }

@@ -1,10 +1,10 @@
 package io.raftctl.cli.operator;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -54,14 +54,9 @@ public final class LeaderCommand extends Subcommand {
       throws ClusterException {
     ClusterStatus status = cluster.transfer(target);
     String leader = String.valueOf(status.leader());
-    if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("leader", leader);
-      json.put("term", status.term());
-      report.line(json);
-    } else {
-      report.line(leader + " leads term " + status.term());
-    }
+    report.print(
+        leader + " leads term " + status.term(),
+        Json.of("leader", leader).and("term", status.term()));
     return target == null || target.equals(leader)
         ? ExitCode.DONE
         : report.negative(

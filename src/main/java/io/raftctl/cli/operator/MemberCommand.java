@@ -223,20 +223,12 @@ public final class MemberCommand extends Subcommand {
   }
 
   private static ExitCode print(Members members, Report report) {
-    if (report.json()) {
-      report.line(members.json());
-    } else {
-      table(members).lines().forEach(report::line);
-    }
-    return ExitCode.DONE;
-  }
-
-  private static Table table(Members members) {
     Table table = new Table("ID", "ADDRESS", "MEMBER");
     for (Members.Member member : members.members()) {
       String address = member.address();
       table.row(member.id(), address == null ? "-" : address, member.kind().text());
     }
-    return table;
+    report.print(table, members.json());
+    return ExitCode.DONE;
   }
 }

@@ -6,12 +6,12 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import java.io.Console;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class StatusCommand extends Subcommand {
   /// Ends with the process, or when the output is closed.
   private ExitCode watch(AdminClient cluster, Report report) {
     Duration pause = Options.valueOr(interval, Duration.ofSeconds(1));
-    String repaint = !report.json() && onTerminal() ? REPAINT : "";
+    String repaint = !report.json() && Console.hasTerminal() ? REPAINT : "";
     while (!report.console().isClosed()) {
       try {
         ClusterStatus status = cluster.status();
@@ -98,12 +98,6 @@ public final class StatusCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  @SuppressWarnings("SystemConsoleNull") // Some Java versions return null without a terminal.
-  private static boolean onTerminal() {
-    Console console = System.console();
-    return console != null && console.isTerminal();
-  }
-
   private static void show(ClusterStatus status, Report report) {
     if (report.json()) {
       report.line(status.json());
@@ -111,7 +105,7 @@ public final class StatusCommand extends Subcommand {
     }
     String leader = status.leader() == null ? "no leader" : "leader " + status.leader();
     report.line("cluster " + status.cluster() + ", " + leader + ", term " + status.term());
-    table(status).lines().forEach(report::line);
+    report.line(table(status).toString());
     String earlier = status.earlierReleases();
     if (!earlier.isEmpty()) {
       report.line(earlier + "; the cluster uses new formats after the upgrade of all nodes");
@@ -136,10 +130,10 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static Table table(ClusterStatus status) {
-    Table table = new Table(COLUMNS.stream().map(StatusCommand::heading).toArray(String[]::new));
+    Table table = new Table(COLUMNS.stream().map(StatusCommand::heading).toArray());
     for (ClusterStatus.Row node : status.nodes()) {
       JsonObject json = node.json();
-      table.row(COLUMNS.stream().map(it -> cell(json.get(it))).toArray(String[]::new));
+      table.row(COLUMNS.stream().map(it -> cell(json.get(it))).toArray());
     }
     return table;
   }

@@ -1,12 +1,12 @@
 package io.raftctl.cli.operator;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.TokenList;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
@@ -97,13 +97,9 @@ public final class TokenCommand extends Subcommand {
                 () ->
                     ClusterException.unavailable(
                         "the token was revoked at once", "create another one"));
-    if (report.json()) {
-      JsonObject json = created.json();
-      json.put("token", token);
-      report.line(json);
-    } else {
-      report.line(token);
-    }
+    JsonObject json = created.json();
+    json.put("token", token);
+    report.print(token, json);
     if (report.console().isClosed()) { // This also flushes the output.
       return revokeUnprinted(cluster, created.id(), report);
     }
@@ -150,18 +146,13 @@ public final class TokenCommand extends Subcommand {
   }
 
   private static ExitCode print(TokenList list, Report report) {
-    if (report.json()) {
-      JsonArray rows = new JsonArray();
-      list.tokens().forEach(token -> rows.add(token.json()));
-      report.line(JsonObject.builder().value("tokens", rows).done());
-    } else {
-      Table table = new Table("ID", "NAME", "ROLES", "PREFIX");
-      for (TokenList.Token token : list.tokens()) {
-        table.row(
-            token.id(), dash(token.name()), String.join(",", token.roles()), dash(token.prefix()));
-      }
-      table.lines().forEach(report::line);
+    Table table = new Table("ID", "NAME", "ROLES", "PREFIX");
+    for (TokenList.Token token : list.tokens()) {
+      table.row(
+          token.id(), dash(token.name()), String.join(",", token.roles()), dash(token.prefix()));
     }
+    report.print(
+        table, Json.of("tokens", list.tokens().stream().map(TokenList.Token::json).toList()));
     return ExitCode.DONE;
   }
 

@@ -10,6 +10,7 @@ import io.raftctl.api.Observation;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -118,7 +119,7 @@ public final class WaitCommand extends Subcommand {
   private static @Nullable JsonObject leader(ClusterStatus status) {
     return status.leader() == null
         ? null
-        : JsonObject.builder().value("leader", status.leader()).value("term", status.term()).done();
+        : Json.of("leader", status.leader()).and("term", status.term());
   }
 
   private static Check converged(Convergence convergence) {
@@ -137,19 +138,15 @@ public final class WaitCommand extends Subcommand {
   }
 
   private static JsonObject at(long index, long term) {
-    return JsonObject.builder().value("index", index).value("term", term).done();
+    return Json.of("index", index).and("term", term);
   }
 
   /// The text is the same as that of `wait` at the prompt.
   private static void print(JsonObject reached, Report report) {
-    if (report.json()) {
-      report.line(reached);
-      return;
-    }
     String what =
         reached.has("leader")
             ? "leader " + reached.getString("leader")
             : "converged at index " + reached.getLong("index");
-    report.line(what + " term " + reached.getLong("term"));
+    report.print(what + " term " + reached.getLong("term"), reached);
   }
 }

@@ -2,12 +2,12 @@ package io.raftctl.cli.scenario;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
@@ -99,17 +99,12 @@ public final class ScenarioCommand extends Subcommand {
 
   private static ExitCode list(Report report) throws IOException {
     for (Story story : BuiltInScenarios.all()) {
-      if (report.json()) {
-        JsonObject json = new JsonObject();
-        json.put("name", story.name());
-        json.put("title", story.title());
-        json.put("processes", story.processes());
-        report.line(json);
-      } else {
-        report.line(
-            "%-24s%s%s"
-                .formatted(story.name(), story.title(), story.processes() ? " (--processes)" : ""));
-      }
+      report.print(
+          "%-24s%s%s"
+              .formatted(story.name(), story.title(), story.processes() ? " (--processes)" : ""),
+          Json.of("name", story.name())
+              .and("title", story.title())
+              .and("processes", story.processes()));
     }
     return ExitCode.DONE;
   }

@@ -1,8 +1,8 @@
 package io.raftctl.cli.scenario;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.FileErrors;
 import io.raftctl.scenario.BuiltInScenarios;
@@ -44,15 +44,11 @@ final class StoryPages {
       }
       page.publish(story.title());
       Path written = Path.of(name, story.name() + ".html");
-      if (report.json()) {
-        JsonObject json = new JsonObject();
-        json.put("name", story.name());
-        json.put("title", story.title());
-        json.put("page", written.toString());
-        report.line(json);
-      } else {
-        report.line("wrote %s: %s".formatted(written, story.title()));
-      }
+      report.print(
+          "wrote %s: %s".formatted(written, story.title()),
+          Json.of("name", story.name())
+              .and("title", story.title())
+              .and("page", written.toString()));
     }
     return ExitCode.DONE;
   }

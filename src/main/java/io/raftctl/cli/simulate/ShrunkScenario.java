@@ -3,6 +3,7 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.client.FileErrors;
 import io.raftctl.simulation.Simulation.Shrunk;
 import io.raftctl.simulation.SimulationFailure;
@@ -73,12 +74,10 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   }
 
   JsonObject json() {
-    JsonObject json = new JsonObject();
-    json.put("file", file);
-    json.put("runs", shrunk.runs());
-    json.put("nodes", shrunk.script().world().nodes());
-    json.put("requests", requests(shrunk.script()));
-    json.put("faults", faults(shrunk.script()));
-    return json;
+    return Json.of("file", file)
+        .and("runs", shrunk.runs())
+        .and("nodes", shrunk.script().world().nodes())
+        .and("requests", requests(shrunk.script()))
+        .and("faults", faults(shrunk.script()));
   }
 }

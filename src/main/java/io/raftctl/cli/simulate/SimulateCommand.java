@@ -84,21 +84,13 @@ public final class SimulateCommand extends Subcommand {
   }
 
   private OptionSpec number(String name, String label, long min, long max, String description) {
-    return syntax.parsed(name, label, description, text -> number(name, text, min, max));
-  }
-
-  private static long number(String name, String text, long min, long max) {
-    try {
-      long number = Long.parseLong(text);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below, like a number out of range.
-    }
     String range = min == Long.MIN_VALUE ? "" : " from " + min + " to " + max;
-    throw new IllegalArgumentException(
-        "%s must be a whole number%s, not '%s'".formatted(name, range, text));
+    String refusal = name + " must be a whole number" + range + ", not '%s'";
+    return syntax.parsed(
+        name,
+        label,
+        description,
+        text -> Options.wholeNumber(text, min, max, refusal.formatted(text)));
   }
 
   @Override
@@ -165,7 +157,6 @@ public final class SimulateCommand extends Subcommand {
   }
 
   private RunOptions choice() {
-
     RunOptions faults = nemesis.getValue();
     return new RunOptions(
         Math.toIntExact(Options.valueOr(nodes, 0L)), faults == null ? null : faults.faults());

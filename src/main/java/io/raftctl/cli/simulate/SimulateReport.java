@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.benchmark.CpuTime;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.simulation.SimulationFailure;
 import io.raftctl.simulation.coverage.Coverage;
@@ -79,30 +80,25 @@ final class SimulateReport {
   }
 
   private JsonObject json(Totals totals) {
-    JsonObject json = new JsonObject();
-    json.put("seed", seeds.first());
-    json.put("seeds", totals.seeds());
-    json.put("traceHash", HexFormat.of().toHexDigits(totals.traceHash()));
-    json.put("steps", totals.steps());
-    json.put("simulatedMicros", totals.simulatedMicros());
-    json.put("acknowledged", totals.acknowledged());
-    json.put("reads", totals.reads());
-    json.put("wallSeconds", elapsed().toNanos() / 1e9);
-    json.put("cpuSeconds", cpuSeconds());
-    json.put("simulatedHoursPerCpuHour", speed(totals));
-    json.put("coverage", coverageJson());
-    return json;
+    return Json.of("seed", seeds.first())
+        .and("seeds", totals.seeds())
+        .and("traceHash", HexFormat.of().toHexDigits(totals.traceHash()))
+        .and("steps", totals.steps())
+        .and("simulatedMicros", totals.simulatedMicros())
+        .and("acknowledged", totals.acknowledged())
+        .and("reads", totals.reads())
+        .and("wallSeconds", elapsed().toNanos() / 1e9)
+        .and("cpuSeconds", cpuSeconds())
+        .and("simulatedHoursPerCpuHour", speed(totals))
+        .and("coverage", coverageJson());
   }
 
   private JsonObject coverageJson() {
-    JsonObject json = new JsonObject();
-    json.put("pairs", coverage.pairs());
-    json.put("marks", coverage.marks());
-    json.put("marksKnown", Coverage.marksKnown());
-    json.put(
-        "marksMissed", new JsonArray(coverage.marksMissed().stream().map(Mark::word).toList()));
-    json.put("states", coverage.states());
-    return json;
+    return Json.of("pairs", coverage.pairs())
+        .and("marks", coverage.marks())
+        .and("marksKnown", Coverage.marksKnown())
+        .and("marksMissed", coverage.marksMissed().stream().map(Mark::word).toList())
+        .and("states", coverage.states());
   }
 
   private static void addTo(JsonObject json, SimulationFailure failure) {
@@ -114,11 +110,7 @@ final class SimulateReport {
     json.put("replay", failure.replay());
     JsonArray nodes = new JsonArray();
     for (SimulationFailure.Last last : failure.nodes()) {
-      JsonObject node = new JsonObject();
-      node.put("id", last.node());
-      node.put("state", last.state());
-      node.put("events", new JsonArray(last.events()));
-      nodes.add(node);
+      nodes.add(Json.of("id", last.node()).and("state", last.state()).and("events", last.events()));
     }
     json.put("nodes", nodes);
   }

@@ -1,7 +1,7 @@
 package io.raftctl.cli.snapshot;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
@@ -101,17 +101,16 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
   }
 
   public void addTo(JsonObject json) {
-    JsonArray all = new JsonArray();
-    for (AccessToken token : tokens) {
-      JsonObject one = new JsonObject();
-      one.put("id", token.id());
-      one.put("name", token.name());
-      one.put("roles", new JsonArray(token.roles()));
-      one.put("prefix", token.prefix());
-      all.add(one);
-    }
+    List<Json> all = tokens.stream().map(RestoreNotes::json).toList();
     json.put("revisionRaised", options.raisesRevision());
-    json.put("tokens", options.dropsTokens() ? new JsonArray() : all);
-    json.put("droppedTokens", options.dropsTokens() ? all : new JsonArray());
+    json.put("tokens", options.dropsTokens() ? List.of() : all);
+    json.put("droppedTokens", options.dropsTokens() ? all : List.of());
+  }
+
+  private static Json json(AccessToken token) {
+    return Json.of("id", token.id())
+        .and("name", token.name())
+        .and("roles", token.roles())
+        .and("prefix", token.prefix());
   }
 }

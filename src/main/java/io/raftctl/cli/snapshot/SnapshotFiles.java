@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.NewNode;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
@@ -30,45 +31,34 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /// `snapshot restore`, `verify` and `ls`: snapshots as files of this machine.
-public final class SnapshotFiles {
+public record SnapshotFiles(Report report) {
   /// The advice for a damaged snapshot.
   public static final String DAMAGED_HINT = "use another copy, or save the cluster again";
-
-  private final Report report;
-
-  public SnapshotFiles(Report report) {
-    this.report = report;
-  }
 
   /// The description of an intact snapshot file, without the state in it.
   private record Found(SnapshotHeader header, Snapshot snapshot) {
     JsonObject json(String name) {
-      JsonObject json = new JsonObject();
-      json.put("file", name);
-      json.put("index", snapshot.last().index());
-      json.put("term", snapshot.last().term());
-      json.put("bytes", snapshot.bytes());
-      json.put("cluster", header.cluster());
-      json.put("intact", true);
-      return json;
+      return Json.of("file", name)
+          .and("index", snapshot.last().index())
+          .and("term", snapshot.last().term())
+          .and("bytes", snapshot.bytes())
+          .and("cluster", header.cluster())
+          .and("intact", true);
     }
   }
 
   ExitCode verify(String name) throws IOException {
     try (InputStream input = open(name)) {
       Found found = read(input, name);
-      if (report.json()) {
-        report.line(found.json(name));
-      } else {
-        report.line(
-            "%s is intact: cluster %s, index %d, term %d, %d bytes"
-                .formatted(
-                    name,
-                    found.header.cluster(),
-                    found.snapshot.last().index(),
-                    found.snapshot.last().term(),
-                    found.snapshot.bytes()));
-      }
+      report.print(
+          "%s is intact: cluster %s, index %d, term %d, %d bytes"
+              .formatted(
+                  name,
+                  found.header.cluster(),
+                  found.snapshot.last().index(),
+                  found.snapshot.last().term(),
+                  found.snapshot.bytes()),
+          found.json(name));
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
       return report.negative("damaged", String.valueOf(e.getMessage()), DAMAGED_HINT);
@@ -119,9 +109,7 @@ public final class SnapshotFiles {
   private void printRestored(
       Snapshot snapshot, RestoreNotes notes, String name, Path target, NodeId id, String cluster) {
     if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("cluster", cluster);
-      json.put("id", id.value());
+      JsonObject json = Json.of("cluster", cluster).and("id", id.value());
       json.put("dataDir", target.toAbsolutePath().normalize().toString());
       json.put("index", snapshot.last().index());
       notes.addTo(json);
@@ -181,29 +169,15 @@ public final class SnapshotFiles {
         Snapshot snapshot = found.snapshot;
         array.add(found.json(name));
         table.row(
-            name,
-            Long.toString(snapshot.last().index()),
-            Long.toString(snapshot.last().term()),
-            Long.toString(snapshot.bytes()),
-            "intact");
+            name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes(), "intact");
       } catch (NoSuchFileException e) {
         // The node has deleted it meanwhile.
       } catch (SnapshotDamagedException e) {
-        JsonObject json = new JsonObject();
-        json.put("file", name);
-        json.put("bytes", Files.size(file));
-        json.put("intact", false);
-        array.add(json);
-        table.row(name, "-", "-", Long.toString(Files.size(file)), "damaged");
+        array.add(Json.of("file", name).and("bytes", Files.size(file)).and("intact", false));
+        table.row(name, "-", "-", Files.size(file), "damaged");
       }
     }
-    if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("snapshots", array);
-      report.line(json);
-    } else {
-      table.lines().forEach(report::line);
-    }
+    report.print(table, Json.of("snapshots", array));
     return ExitCode.DONE;
   }
 

@@ -1,9 +1,9 @@
 package io.raftctl.cli.snapshot;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;
@@ -23,15 +23,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// `snapshot save`: saves the state of a running cluster, and checks it on arrival.
-final class SnapshotSave {
-  private final AdminClient cluster;
-  private final Report report;
-
-  SnapshotSave(AdminClient cluster, Report report) {
-    this.cluster = cluster;
-    this.report = report;
-  }
-
+record SnapshotSave(AdminClient cluster, Report report) {
   ExitCode save(String name) throws ClusterException, IOException {
     Path file = report.console().directory().resolve(name);
     if (!name.equals("-") && Files.exists(file) && !Files.isRegularFile(file)) {
@@ -108,18 +100,13 @@ final class SnapshotSave {
   }
 
   private void print(String name, Snapshot snapshot) {
-    if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("file", name);
-      json.put("index", snapshot.last().index());
-      json.put("term", snapshot.last().term());
-      json.put("bytes", snapshot.bytes());
-      report.line(json);
-    } else {
-      report.line(
-          "saved %s: index %d, term %d, %d bytes"
-              .formatted(name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes()));
-    }
+    report.print(
+        "saved %s: index %d, term %d, %d bytes"
+            .formatted(name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes()),
+        Json.of("file", name)
+            .and("index", snapshot.last().index())
+            .and("term", snapshot.last().term())
+            .and("bytes", snapshot.bytes()));
   }
 
   /// Standard output, with an exception for each failure. The stream of the console hides them.

@@ -62,12 +62,12 @@ final class GuardedCommand {
       }
       watchdog.guard(process);
       signals.passTo(process);
-      Runnable lose = () -> lose(process, warning, report);
-      Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(lose));
+      Runnable react = () -> reactToLoss(process, warning, report);
+      Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(react));
       try {
         int exitCode = command.awaitEnd();
         if (candidate.isLost()) {
-          lose.run(); // The guard may not have run since this process was continued.
+          react.run(); // The guard may not have run since this process was continued.
         }
         return end(exitCode);
       } finally {
@@ -90,7 +90,7 @@ final class GuardedCommand {
     return new End(exitCode, lost);
   }
 
-  private synchronized void lose(Process process, String warning, Report report) {
+  private synchronized void reactToLoss(Process process, String warning, Report report) {
     if (over || lost) {
       return;
     }

@@ -66,7 +66,7 @@ public final class KeysCommand extends Subcommand {
     } else if (exact == null) {
       reply.lines().forEach(report::line);
     } else {
-      exact.forEach(key -> report.line(KeyText.word(key)));
+      exact.forEach(key -> report.line(CommandText.quote(key)));
     }
     return ExitCode.DONE;
   }

@@ -6,12 +6,14 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.Leases.TimedLease;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.store.CommandText;
 import io.raftctl.store.keyspace.Request;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,14 +120,8 @@ public final class LeaseCommand extends Subcommand {
       if (seconds == 0) {
         return ended(id, report);
       }
-      if (report.json()) {
-        JsonObject json = new JsonObject();
-        json.put("lease", KeyJson.lease(id));
-        json.put("ttlSeconds", seconds);
-        report.line(json);
-      } else {
-        report.line(String.valueOf(seconds));
-      }
+      report.print(
+          String.valueOf(seconds), Json.of("lease", KeyJson.lease(id)).and("ttlSeconds", seconds));
       if (Options.isSet(once) || report.console().isClosed()) {
         return ExitCode.DONE;
       }
@@ -144,11 +140,7 @@ public final class LeaseCommand extends Subcommand {
 
   private static ExitCode list(Leases leases, Report report) throws ClusterException {
     for (long id : leases.all()) {
-      if (report.json()) {
-        report.line(new JsonObject(Map.of("lease", KeyJson.lease(id))));
-      } else {
-        report.line(KeyJson.lease(id));
-      }
+      report.print(KeyJson.lease(id), Json.of("lease", KeyJson.lease(id)));
     }
     return ExitCode.DONE;
   }
@@ -161,15 +153,18 @@ public final class LeaseCommand extends Subcommand {
       if (lease == null) {
         code = ended(id, report);
       } else if (report.json()) {
-        JsonObject json = new JsonObject();
-        json.put("lease", KeyJson.lease(id));
-        json.put("secondsLeft", lease.left());
-        json.put("ttlSeconds", lease.ttl());
+        JsonObject json =
+            Json.of("lease", KeyJson.lease(id))
+                .and("secondsLeft", lease.left())
+                .and("ttlSeconds", lease.ttl());
         KeyText.add("keys", lease.keys().stream(), json);
         report.line(json);
       } else {
         String keys =
-            lease.keys().stream().map(KeyText::word).map(" "::concat).collect(Collectors.joining());
+            lease.keys().stream()
+                .map(CommandText::quote)
+                .map(" "::concat)
+                .collect(Collectors.joining());
         report.line(KeyJson.lease(id) + " " + lease.left() + " " + lease.ttl() + keys);
       }
     }

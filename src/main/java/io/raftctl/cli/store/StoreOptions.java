@@ -20,16 +20,9 @@ final class StoreOptions {
     return syntax.parsed(name, "N", description, StoreOptions::parseNumber);
   }
 
-  static Long parseNumber(String text) {
-    try {
-      long number = Long.parseLong(text);
-      if (number >= 0) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Falls through to the common error message.
-    }
-    throw new IllegalArgumentException("'" + text + "' is not a whole number of 0 or more");
+  static long parseNumber(String text) {
+    return Options.wholeNumber(
+        text, 0, Long.MAX_VALUE, "'" + text + "' is not a whole number of 0 or more");
   }
 
   /// A time to live. Leases round it up to whole seconds.

@@ -1,6 +1,5 @@
 package io.raftctl.cli.store;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.CommandRun;
@@ -106,12 +105,10 @@ public final class WatchCommand extends Subcommand {
   /// Adds a variable for text, and one whose name ends in `_BASE64` for other bytes. The unused one
   /// is empty. Both are empty if the value is too long.
   static void add(String name, Bytes bytes, Map<String, String> variables) {
-    JsonObject json = new JsonObject();
-    KeyJson.add("it", bytes, json);
-    String text = json.getString("it", "");
-    boolean isText = json.has("it") && text.indexOf('\0') < 0;
+    String text = bytes.exactText();
+    boolean isText = text != null && text.indexOf('\0') < 0;
     String base64 = isText ? "" : Base64.getEncoder().encodeToString(bytes.toArray());
-    variables.put(name, isText && bytes.length() <= VARIABLE_BYTES_MAX ? text : "");
+    variables.put(name, isText && bytes.length() <= VARIABLE_BYTES_MAX ? bytes.text() : "");
     variables.put(name + "_BASE64", base64.length() <= VARIABLE_BYTES_MAX ? base64 : "");
   }
 }

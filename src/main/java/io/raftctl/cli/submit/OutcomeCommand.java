@@ -8,6 +8,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
@@ -66,45 +67,30 @@ public final class OutcomeCommand extends Subcommand {
         Reply reply = ReadableText.reply(new Reply(sent.ok(), sent.reply()));
         Done first =
             new Done(sent.requestId(), sent.index(), sent.term(), reply.ok(), reply.text());
-        JsonObject json = new JsonObject();
-        json.put("state", "applied");
+        JsonObject json = Json.of("state", "applied");
         json.putAll(Submission.json(first));
-        line("applied at index " + first.index() + "\n" + first.reply(), json, report);
+        report.print("applied at index " + first.index() + "\n" + first.reply(), json);
         if (Submission.mayBeAltered(first.reply())) {
           Submission.warn(report);
         }
         yield ExitCode.DONE;
       }
       case RequestStatus.Cancelled(long index, long term) -> {
-        JsonObject json = state(id, "cancelled");
-        json.put("index", index);
-        json.put("term", term);
-        line("not applied: can never apply", json, report);
+        report.print(
+            "not applied: can never apply",
+            state("cancelled", id).and("index", index).and("term", term));
         yield ExitCode.NEGATIVE;
       }
       case RequestStatus.NotYetApplied(long asOf) -> {
-        JsonObject json = state(id, "not-applied");
-        json.put("asOf", asOf);
-        line("not applied", json, report);
+        report.print("not applied", state("not-applied", id).and("asOf", asOf));
         yield ExitCode.NEGATIVE;
       }
       case RequestStatus.Forgotten _ -> report.fail(forgotten(id));
     };
   }
 
-  private static JsonObject state(RequestId id, String state) {
-    JsonObject json = new JsonObject();
-    json.put("state", state);
-    json.put("requestId", id.toString());
-    return json;
-  }
-
-  private static void line(String text, JsonObject json, Report report) {
-    if (report.json()) {
-      report.line(json);
-    } else {
-      report.line(text);
-    }
+  private static Json state(String state, RequestId id) {
+    return Json.of("state", state).and("requestId", id.toString());
   }
 
   private static Problem forgotten(RequestId id) {

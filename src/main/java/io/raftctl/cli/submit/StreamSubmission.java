@@ -3,6 +3,7 @@ package io.raftctl.cli.submit;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
@@ -234,8 +235,7 @@ final class StreamSubmission {
   private void print(long number, Done done) {
     altered |= Submission.mayBeAltered(done.reply());
     if (report.json()) {
-      JsonObject json = new JsonObject();
-      json.put("line", number);
+      JsonObject json = Json.of("line", number);
       json.putAll(Submission.json(done));
       report.line(json);
     } else {

@@ -33,11 +33,7 @@ public final class Submission {
   }
 
   private static void print(Done done, Report report) {
-    if (report.json()) {
-      report.line(json(done));
-    } else {
-      report.line(done.reply());
-    }
+    report.print(done.reply(), json(done));
     if (mayBeAltered(done.reply())) {
       warn(report);
     }

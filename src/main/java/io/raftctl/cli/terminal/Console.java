@@ -75,4 +75,11 @@ public record Console(
   public boolean isClosed() {
     return out.checkError();
   }
+
+  /// Whether standard input and output of this process are a terminal.
+  @SuppressWarnings("SystemConsoleNull") // In Java 25 it is null without a terminal.
+  public static boolean hasTerminal() {
+    java.io.Console terminal = System.console();
+    return terminal != null && terminal.isTerminal();
+  }
 }

@@ -12,24 +12,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Data go to standard output. An error is one line on standard error: what happened, and what to
 /// do next. With JSON it is an object with `code`, `message`, `hint` and sometimes `requestId`.
-public final class Report {
-  private final Console console;
-  private final boolean json;
-
-  public Report(Console console, boolean json) {
-    this.console = console;
-    this.json = json;
-  }
-
-  /// Whether data is wanted as JSON.
-  public boolean json() {
-    return json;
-  }
-
-  public Console console() {
-    return console;
-  }
-
+///
+/// @param json whether data are wanted as JSON
+public record Report(Console console, boolean json) {
   /// A line of data.
   public void line(String text) {
     console.out().append(text).append('\n');
@@ -38,6 +23,15 @@ public final class Report {
   /// An object of data, on a line of its own.
   public void line(JsonObject object) {
     line(JsonWriter.string(object));
+  }
+
+  /// Prints a result in the format that is wanted.
+  public void print(String text, JsonObject object) {
+    line(json ? JsonWriter.string(object) : text);
+  }
+
+  public void print(Table table, JsonObject object) {
+    print(table.toString(), object);
   }
 
   /// Reports the failure of an action that sends requests of its own, such as `torture`. Its user
@@ -90,10 +84,7 @@ public final class Report {
       console.err().append("raftctl: ").append(oneLine(text)).append('\n').flush();
       return;
     }
-    JsonObject error = new JsonObject();
-    error.put("code", code);
-    error.put("message", message);
-    error.put("hint", hint);
+    JsonObject error = Json.of("code", code).and("message", message).and("hint", hint);
     if (request != null) {
       error.put("requestId", request.toString());
     }

@@ -1,6 +1,7 @@
 package io.raftctl.cli.terminal;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Columns that line up.
@@ -10,13 +11,14 @@ public final class Table {
   private final List<String[]> rows = new ArrayList<>();
   private final int[] widths;
 
-  public Table(String... header) {
+  public Table(Object... header) {
     widths = new int[header.length];
     row(header);
   }
 
   /// A row has as many cells as the header.
-  public void row(String... cells) {
+  public void row(Object... values) {
+    String[] cells = Arrays.stream(values).map(String::valueOf).toArray(String[]::new);
     assert cells.length == widths.length;
     for (int i = 0; i < cells.length; i++) {
       widths[i] = Math.max(widths[i], cells[i].length());
@@ -24,7 +26,9 @@ public final class Table {
     rows.add(cells);
   }
 
-  public List<String> lines() {
+  /// The rows, with a line feed between two of them.
+  @Override
+  public String toString() {
     List<String> lines = new ArrayList<>();
     for (String[] cells : rows) {
       StringBuilder line = new StringBuilder();
@@ -34,6 +38,6 @@ public final class Table {
       }
       lines.add(line.toString().stripTrailing());
     }
-    return lines;
+    return String.join("\n", lines);
   }
 }

@@ -1,8 +1,8 @@
 package io.raftctl.cli.torture;
 
-import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.cli.command.EventRecording;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.raft.NodeId;
@@ -68,11 +68,8 @@ final class RunRecording implements AutoCloseable {
   }
 
   private void say(long atNanos, String text) {
-    JsonObject event = new JsonObject();
-    event.put("at", startMicros + atNanos / 1000);
-    event.put("what", "says");
-    event.put("text", text);
-    recording.add(event);
+    recording.add(
+        Json.of("at", startMicros + atNanos / 1000).and("what", "says").and("text", text));
   }
 
   List<History.FaultPeriod> faults() {

@@ -2,6 +2,7 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.torture.Round;
@@ -88,30 +89,26 @@ record TorturePage(
   }
 
   private static JsonObject fault(History.FaultPeriod fault) {
-    JsonObject json = new JsonObject();
-    json.put("at", micros(fault.begin()));
-    json.put("end", micros(fault.end()));
-    json.put("text", fault.what());
-    return json;
+    return Json.of("at", micros(fault.begin()))
+        .and("end", micros(fault.end()))
+        .and("text", fault.what());
   }
 
   private static JsonObject mark(String text, long atNanos) {
-    return JsonObject.builder().value("text", text).value("at", micros(atNanos)).done();
+    return Json.of("text", text).and("at", micros(atNanos));
   }
 
   private static JsonObject round(Round round) {
-    JsonObject json = new JsonObject();
-    json.put("number", round.number());
-    json.put("action", round.action());
-    json.put("effects", round.fault().effects(round.effects()));
-    json.put("load", span(round.load()));
-    json.put("fault", span(round.broken()));
-    json.put("wait", span(round.gap()));
-    json.put("acknowledged", round.commands().acknowledged());
-    json.put("refused", round.commands().refused());
-    json.put("unknown", round.commands().unknown());
-    json.put("operations", round.operations());
-    return json;
+    return Json.of("number", round.number())
+        .and("action", round.action())
+        .and("effects", round.fault().effects(round.effects()))
+        .and("load", span(round.load()))
+        .and("fault", span(round.broken()))
+        .and("wait", span(round.gap()))
+        .and("acknowledged", round.commands().acknowledged())
+        .and("refused", round.commands().refused())
+        .and("unknown", round.commands().unknown())
+        .and("operations", round.operations());
   }
 
   private static JsonArray span(Span span) {

@@ -6,6 +6,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Json;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.linearizability.History;
@@ -109,11 +110,7 @@ final class TortureReport implements RoundListener {
   }
 
   private ExitCode printResult(TortureResult ending) {
-    if (report.json()) {
-      report.line(json(ending));
-    } else {
-      table().lines().forEach(report::line);
-    }
+    report.print(table(), json(ending));
     return switch (ending) {
       case TortureResult.Passed _ -> {
         if (!report.json()) {
@@ -211,20 +208,18 @@ final class TortureReport implements RoundListener {
       Tally commands = sum(its);
       table.row(
           fault.word(),
-          Integer.toString(its.size()),
+          its.size(),
           fault.effects(effects(its)),
-          Long.toString(commands.acknowledged()),
-          Long.toString(commands.refused()),
-          Long.toString(commands.unknown()),
-          Long.toString(gap(its).toMillis()));
+          commands.acknowledged(),
+          commands.refused(),
+          commands.unknown(),
+          gap(its).toMillis());
     }
     return table;
   }
 
   private JsonObject json(TortureResult ending) {
-    JsonObject json = new JsonObject();
-    json.put("seed", plan.seed());
-    json.put("roundsKept", rounds.size());
+    JsonObject json = Json.of("seed", plan.seed()).and("roundsKept", rounds.size());
     put(json, sum(rounds));
     json.put("longestGapMillis", gap(rounds).toMillis());
     json.put("workload", plan.workload().word());

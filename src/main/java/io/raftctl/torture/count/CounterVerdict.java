@@ -2,10 +2,12 @@ package io.raftctl.torture.count;
 
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.RequestStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Checks the replies and the final value of one counter, and keeps the first violation.
+/// Checks the replies and the final value of one counter, and reports the first violation.
 final class CounterVerdict {
   private final String key;
 
@@ -18,7 +20,7 @@ final class CounterVerdict {
   private long unansweredMax;
 
   private long acknowledgedLast;
-  private Optional<String> broken = Optional.empty();
+  private final List<String> violations = new ArrayList<>();
 
   CounterVerdict(String key) {
     this.key = key;
@@ -29,14 +31,14 @@ final class CounterVerdict {
   }
 
   Optional<String> broken() {
-    return broken;
+    return violations.stream().findFirst();
   }
 
   /// Adds the next acknowledged command, in the order of submission.
   void acknowledged(Outcome.Done done) {
     applied(done);
     if (numberOf(done) < acknowledgedLast) {
-      breaks(
+      violations.add(
           "request %s set %s to %s, but an earlier request had set it to %d"
               .formatted(done.requestId(), key, done.reply(), acknowledgedLast));
     }
@@ -46,9 +48,10 @@ final class CounterVerdict {
   /// Adds an applied command, in any order.
   void applied(Outcome.Done done) {
     if (numberOf(done) < 1) {
-      breaks("an incr by request %s set %s to '%s'".formatted(done.requestId(), key, done.reply()));
+      violations.add(
+          "an incr by request %s set %s to '%s'".formatted(done.requestId(), key, done.reply()));
     } else if (!numbers.add(numberOf(done))) {
-      breaks(
+      violations.add(
           "two requests set %2$s to %3$s; the second is %1$s"
               .formatted(done.requestId(), key, done.reply()));
     }
@@ -74,7 +77,7 @@ final class CounterVerdict {
       return;
     }
     boolean lost = unanswered < unansweredMin || value < last;
-    breaks(
+    violations.add(
         "node %s has %s = %d, but %s requests were applied and the last one set it to %d: %s"
             .formatted(
                 node,
@@ -95,11 +98,5 @@ final class CounterVerdict {
   /// The new value, or 0 if the command failed.
   private static long numberOf(Outcome.Done done) {
     return done.ok() ? Long.parseLong(done.reply()) : 0;
-  }
-
-  private void breaks(String what) {
-    if (broken.isEmpty()) {
-      broken = Optional.of(what);
-    }
   }
 }

@@ -7,27 +7,14 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /// Cuts off a minority of the nodes, in both directions or in one.
-final class LinkNemesis {
-  private final RepeatedLinks links;
-  private final Supplier<List<String>> nodes;
-  private final TargetNodes targets;
-  private final Gate gate;
-  private final Random random;
-
-  /// @param nodes the ids of all nodes, also of those that are never cut off
-  LinkNemesis(
-      RepeatedLinks links,
-      Supplier<List<String>> nodes,
-      TargetNodes targets,
-      Gate gate,
-      Random random) {
-    this.links = links;
-    this.nodes = nodes;
-    this.targets = targets;
-    this.gate = gate;
-    this.random = random;
-  }
-
+///
+/// @param nodes the ids of all nodes, also of those that are never cut off
+record LinkNemesis(
+    RepeatedLinks links,
+    Supplier<List<String>> nodes,
+    TargetNodes targets,
+    Gate gate,
+    Random random) {
   Injection partition() throws ClusterException, InterruptedException {
     List<String> those = targets.minority();
     List<String> others = new ArrayList<>(nodes.get());

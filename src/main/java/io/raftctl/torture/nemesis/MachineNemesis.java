@@ -18,7 +18,16 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /// Injects disk and clock faults into nodes that keep running.
-final class MachineNemesis {
+///
+/// @param machines the clients for machine faults, by node id
+/// @param key for the writes that fill the disk
+record MachineNemesis(
+    Function<String, MachineFaultsClient> machines,
+    Endpoints endpoints,
+    String key,
+    TargetNodes targets,
+    Gate gate,
+    Random random) {
   private static final int SLOW_MILLIS_MIN = 50;
   private static final int SLOW_MILLIS_MAX = 1000;
   private static final int JUMP_MILLIS_MAX = 60_000;
@@ -30,30 +39,6 @@ final class MachineNemesis {
   private static final int FILLERS = 8;
 
   private static final String FILLER = "x".repeat(64 << 10);
-
-  private final Function<String, MachineFaultsClient> machines;
-  private final ClusterClient client;
-  private final String key;
-  private final TargetNodes targets;
-  private final Gate gate;
-  private final Random random;
-
-  /// @param machines the clients for machine faults, by node id
-  /// @param key for the writes that fill the disk
-  MachineNemesis(
-      Function<String, MachineFaultsClient> machines,
-      Endpoints endpoints,
-      String key,
-      TargetNodes targets,
-      Gate gate,
-      Random random) {
-    this.machines = machines;
-    this.client = new ClusterClient(endpoints, Duration.ofSeconds(5));
-    this.key = key;
-    this.targets = targets;
-    this.gate = gate;
-    this.random = random;
-  }
 
   Injection slow() throws ClusterException, InterruptedException {
     List<MachineFaultsClient> those = minority();
@@ -74,6 +59,7 @@ final class MachineNemesis {
     for (MachineFaultsClient machine : those) {
       gate.pass(() -> Repeater.USUAL.send(machine::fillDisk));
     }
+    ClusterClient client = new ClusterClient(endpoints, Duration.ofSeconds(5));
     for (int i = 0; i < FILLERS; i++) {
       var _ = client.submit("put " + key + " " + FILLER); // May fail.
     }

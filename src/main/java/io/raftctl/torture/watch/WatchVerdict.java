@@ -3,6 +3,7 @@ package io.raftctl.torture.watch;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Checks the reports of watches, and keeps the first violation.
+/// Checks the reports of watches, and returns the first violation.
 ///
 /// Each revision puts one key, and no value is written twice. The version of a key counts its
 /// changes, so a change that all watches have missed leaves a gap.
@@ -28,7 +29,7 @@ final class WatchVerdict {
   /// The changes that any watch has reported, by revision.
   private final TreeMap<Long, KeyValue> changes = new TreeMap<>();
 
-  private Optional<String> broken = Optional.empty();
+  private final List<String> violations = new ArrayList<>();
 
   /// Checks the order of the events, and that the watches agree about them.
   WatchVerdict(List<Report> reports) {
@@ -37,12 +38,12 @@ final class WatchVerdict {
   }
 
   Optional<String> broken() {
-    return broken;
+    return violations.stream().findFirst();
   }
 
   private void add(Report report) {
     if (report.begin < report.before) {
-      breaks(
+      violations.add(
           "%s began after revision %d, but the cluster had revision %d before"
               .formatted(report.name, report.begin, report.before));
     }
@@ -51,11 +52,13 @@ final class WatchVerdict {
       long revision = event.modRevision();
       KeyValue known = changes.putIfAbsent(revision, event);
       if (revision <= last) {
-        breaks("%s reported revision %d after revision %d".formatted(report.name, revision, last));
+        violations.add(
+            "%s reported revision %d after revision %d".formatted(report.name, revision, last));
       } else if (!report.keys.contains(event.key())) {
-        breaks("%s reported a change of %s".formatted(report.name, event.key()));
+        violations.add("%s reported a change of %s".formatted(report.name, event.key()));
       } else if (known != null && !known.equals(event)) {
-        breaks("%s and another watch differ at revision %d".formatted(report.name, revision));
+        violations.add(
+            "%s and another watch differ at revision %d".formatted(report.name, revision));
       }
       last = revision;
     }
@@ -73,21 +76,21 @@ final class WatchVerdict {
       KeyValue previous = newest.put(change.key(), change);
       long version = previous == null ? 1 : previous.version() + 1;
       if (change.version() != version) {
-        breaks("no watch reported version %d of %s".formatted(version, change.key()));
+        violations.add("no watch reported version %d of %s".formatted(version, change.key()));
       } else if (!values.add(change.value())) {
-        breaks("the write of '%s' was reported at two revisions".formatted(change.value()));
+        violations.add("the write of '%s' was reported at two revisions".formatted(change.value()));
       }
     }
     for (KeyValue pair : stored) {
       if (!pair.equals(newest.get(pair.key()))) {
-        breaks(
+        violations.add(
             "no watch reported the last change of %s, at revision %d"
                 .formatted(pair.key(), pair.modRevision()));
       }
     }
     acknowledged.stream()
         .filter(value -> !values.contains(value))
-        .forEach(value -> breaks("no watch reported the write of '%s'".formatted(value)));
+        .forEach(value -> violations.add("no watch reported the write of '%s'".formatted(value)));
     reports.forEach(report -> requireAll(report, all));
   }
 
@@ -96,16 +99,10 @@ final class WatchVerdict {
     for (KeyValue change : all) {
       boolean belongs = change.modRevision() > report.begin && report.keys.contains(change.key());
       if (belongs && !reported.contains(change)) {
-        breaks(
+        violations.add(
             "%s missed the change of %s at revision %d"
                 .formatted(report.name, change.key(), change.modRevision()));
       }
-    }
-  }
-
-  private void breaks(String what) {
-    if (broken.isEmpty()) {
-      broken = Optional.of(what);
     }
   }
 }

@@ -1,11 +1,13 @@
 package io.raftctl.torture.workload;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Checks the fencing tokens of locks, and keeps the first violation. Any thread may call.
+/// Checks the fencing tokens of locks, and reports the first violation. Any thread may call.
 ///
 /// All times are revisions of the store, so no clock matters.
 final class FencingTokens {
@@ -15,7 +17,7 @@ final class FencingTokens {
   /// For each register, the token of each accepted write by its revision.
   private final Map<String, TreeMap<Long, Long>> writes = new HashMap<>(); // Guarded by this.
 
-  private Optional<String> broken = Optional.empty(); // Guarded by this.
+  private final List<String> violations = new ArrayList<>(); // Guarded by this.
 
   /// A client has got a lock. Holders with higher tokens must come later.
   ///
@@ -25,11 +27,11 @@ final class FencingTokens {
     Map.Entry<Long, Long> before = all.lowerEntry(token);
     Map.Entry<Long, Long> after = all.higherEntry(token);
     if (all.containsKey(token)) {
-      breaks("two clients got the lock of %s with the token %d".formatted(lock, token));
+      violations.add("two clients got the lock of %s with the token %d".formatted(lock, token));
     } else if (before != null && before.getValue() >= revision) {
-      breaks(twoHolders(lock, before, Map.entry(token, revision)));
+      violations.add(twoHolders(lock, before, Map.entry(token, revision)));
     } else if (after != null && after.getValue() <= revision) {
-      breaks(twoHolders(lock, Map.entry(token, revision), after));
+      violations.add(twoHolders(lock, Map.entry(token, revision), after));
     }
     all.put(token, revision);
   }
@@ -47,9 +49,9 @@ final class FencingTokens {
     Map.Entry<Long, Long> before = all.lowerEntry(revision);
     Map.Entry<Long, Long> after = all.higherEntry(revision);
     if (before != null && before.getValue() > token) {
-      breaks(lowerToken(register, token, before.getValue()));
+      violations.add(lowerToken(register, token, before.getValue()));
     } else if (after != null && after.getValue() < token) {
-      breaks(lowerToken(register, after.getValue(), token));
+      violations.add(lowerToken(register, after.getValue(), token));
     }
     all.put(revision, token);
   }
@@ -58,13 +60,7 @@ final class FencingTokens {
     return "%s accepted the token %d after the token %d".formatted(register, lower, higher);
   }
 
-  private void breaks(String what) {
-    if (broken.isEmpty()) {
-      broken = Optional.of(what);
-    }
-  }
-
   synchronized Optional<String> broken() {
-    return broken;
+    return violations.stream().findFirst();
   }
 }

@@ -14,8 +14,8 @@ import io.raftctl.torture.chart.ResponseTimeline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 
 /// A client that runs one operation at a time and records it.
 ///
@@ -144,6 +144,14 @@ final class RecordingClient implements AutoCloseable {
     return reply;
   }
 
+  /// Writes a value and records it.
+  Reply put(String key, String value) throws InterruptedException {
+    long call = now();
+    Reply reply = submit("put " + key + " " + value);
+    record(Function.PUT, key, Value.of(value), Value.ABSENT, call, reply.result);
+    return reply;
+  }
+
   /// Replaces a value by `cas` and records it. If the key is missing, the `cas` is recorded as a
   /// read of nil.
   Reply cas(String key, String expected, String value) throws InterruptedException {
@@ -171,21 +179,17 @@ final class RecordingClient implements AutoCloseable {
   private Outcome ask(String command, boolean readOnly) throws InterruptedException {
     long call = now();
     byte[] bytes = command.getBytes(StandardCharsets.UTF_8);
-    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    BlockingQueue<Outcome> answer = new ArrayBlockingQueue<>(1);
     if (readOnly) {
-      client.read(bytes, answer::complete);
+      client.read(bytes, answer::add);
     } else {
-      client.submit(bytes, answer::complete);
+      client.submit(bytes, answer::add);
     }
-    try {
-      Outcome outcome = answer.get(); // The client's timeout bounds the wait.
-      if (outcome instanceof Outcome.Done done) {
-        timeline.acknowledged(call, now(), done.term());
-      }
-      return outcome;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
+    Outcome outcome = answer.take(); // The client's timeout bounds the wait.
+    if (outcome instanceof Outcome.Done done) {
+      timeline.acknowledged(call, now(), done.term());
     }
+    return outcome;
   }
 
   @Override

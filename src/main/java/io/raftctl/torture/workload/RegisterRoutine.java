@@ -1,8 +1,6 @@
 package io.raftctl.torture.workload;
 
-import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Operation.Result;
-import io.raftctl.linearizability.Value;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +34,7 @@ final class RegisterRoutine extends Routine {
 
   private void put(String key) throws InterruptedException {
     String value = client.newValue();
-    long call = client.now();
-    RecordingClient.Reply reply = client.submit("put " + key + " " + value);
-    client.record(Function.PUT, key, Value.of(value), Value.ABSENT, call, reply.result());
+    var _ = client.put(key, value);
     known.put(key, value);
   }
 

@@ -1,7 +1,5 @@
 package io.raftctl.torture.workload;
 
-import io.raftctl.linearizability.Operation.Function;
-import io.raftctl.linearizability.Value;
 import io.raftctl.torture.watch.Watchers;
 import java.util.List;
 import java.util.Random;
@@ -24,10 +22,7 @@ final class WatchRoutine extends Routine {
       return;
     }
     String value = client.newValue();
-    long call = client.now();
-    RecordingClient.Reply reply = client.submit("put " + key + " " + value);
-    client.record(Function.PUT, key, Value.of(value), Value.ABSENT, call, reply.result());
-    if (reply.done()) {
+    if (client.put(key, value).done()) {
       watchers.acknowledged(value);
     }
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.benchmark.Load;
 import io.raftctl.benchmark.LoadResult;
-import io.raftctl.benchmark.LoadRun;
 import io.raftctl.benchmark.Samples;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
@@ -35,7 +34,7 @@ class LoadReportTest {
     Console console =
         new Console(InputStream.nullInputStream(), data, data, Map.of(), Path.of("/"));
 
-    new LoadReport(new Report(console, false), null).print(new LoadRun.Measured(result));
+    new LoadReport(new Report(console, false), null).print(result);
 
     assertThat(out.toString(UTF_8))
         .contains("longest time without an answer on one connection 12.3 ms\n");
