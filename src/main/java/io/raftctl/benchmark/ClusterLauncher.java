@@ -31,9 +31,11 @@ public record ClusterLauncher(
     boolean tls) {
   /// Starts a cluster, and returns once every node serves. The cluster ends with this process.
   public TemporaryCluster start() throws ClusterException {
+    // The process id makes the name unique among running clusters.
+    String name = purpose + "-" + ProcessHandle.current().pid();
     ClusterPlan plan =
         new ClusterPlan(
-            name(),
+            name,
             ClusterDirectory.of(parent),
             OptionalInt.of(nodes),
             OptionalInt.empty(),
@@ -66,10 +68,5 @@ public record ClusterLauncher(
           "cannot create a directory in " + parent + ": " + FileErrors.reason(e),
           "choose another one with --data");
     }
-  }
-
-  /// The process id makes the name unique among running clusters.
-  private String name() {
-    return purpose + "-" + ProcessHandle.current().pid();
   }
 }

@@ -8,15 +8,11 @@ public final class CpuTime {
   private CpuTime() {}
 
   public static Duration ofThisProcess() {
-    return of(ProcessHandle.current());
+    return of(ProcessHandle.current().pid());
   }
 
   /// The time of another process; zero if it has ended.
   static Duration of(long pid) {
-    return ProcessHandle.of(pid).map(CpuTime::of).orElse(Duration.ZERO);
-  }
-
-  private static Duration of(ProcessHandle process) {
-    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    return ProcessHandle.of(pid).flatMap(it -> it.info().totalCpuDuration()).orElse(Duration.ZERO);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.benchmark;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
@@ -35,7 +36,7 @@ final class FirstWrite {
   ///
   /// @throws ClusterException if the cluster refuses the write, or accepts none in time
   static void awaitAccepted(StreamClient client) throws ClusterException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       Problem problem;
       switch (attempt(client, COMMAND)) {
@@ -48,7 +49,7 @@ final class FirstWrite {
       if (!PASSING.contains(problem.code())) {
         throw new ClusterException(problem);
       }
-      if (System.nanoTime() > deadline) {
+      if (deadline.isOver()) {
         throw ClusterException.unavailable(
             "the cluster accepted no write within %ds: %s"
                 .formatted(TIMEOUT.toSeconds(), problem.message()),

@@ -1,6 +1,7 @@
 package io.raftctl.benchmark;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 /// Durations of a repeated measurement.
@@ -16,7 +17,7 @@ public record Timings(List<Duration> all) {
 
   /// The middle duration, or the mean of the two middle ones.
   public Duration median() {
-    List<Duration> sorted = sorted();
+    List<Duration> sorted = all.stream().sorted().toList();
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1
         ? sorted.get(middle)
@@ -24,14 +25,10 @@ public record Timings(List<Duration> all) {
   }
 
   public Duration min() {
-    return sorted().getFirst();
+    return Collections.min(all);
   }
 
   public Duration max() {
-    return sorted().getLast();
-  }
-
-  private List<Duration> sorted() {
-    return all.stream().sorted().toList();
+    return Collections.max(all);
   }
 }

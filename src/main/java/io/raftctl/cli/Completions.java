@@ -188,7 +188,7 @@ final class Completions {
     }
     for (PositionalParamSpec parameter : command.positionalParameters()) {
       boolean many = parameter.arity().max() > 1;
-      arguments.add((many ? "*" : "") + (value(parameter).isEmpty() ? "" : value(parameter)));
+      arguments.add((many ? "*" : "") + value(parameter));
     }
     return arguments;
   }

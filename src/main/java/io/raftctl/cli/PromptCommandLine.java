@@ -37,18 +37,10 @@ final class PromptCommandLine implements CommandLine {
 
   /// @param shell the report of the command that opened the prompt
   PromptCommandLine(Report shell) {
-    Console own = shell.console();
+
     List<String> verbs = new ArrayList<>(names());
     verbs.add("help");
-    this.console =
-        new Console(
-            Console.NO_INPUT,
-            "",
-            own.out(),
-            own.err(),
-            own.env(),
-            own.directory(),
-            Wording.prompt(verbs));
+    this.console = shell.console().reading(Console.NO_INPUT, "").wording(Wording.prompt(verbs));
     this.report = new Report(console, shell.json());
   }
 
@@ -87,15 +79,7 @@ final class PromptCommandLine implements CommandLine {
     }
     environment.put(Endpoints.PROMPT_VARIABLE, String.join(",", endpoints));
     environment.put(Endpoints.PROMPT_SLOW_VARIABLE, String.valueOf(slow));
-    Console now =
-        new Console(
-            console.in(),
-            console.inputName(),
-            console.out(),
-            console.err(),
-            environment,
-            console.directory(),
-            console.wording());
+    Console now = console.withEnvironment(environment);
     try {
       return ClientCredentials.separately(() -> new Raftctl(now).run(words).code());
     } finally {

@@ -3,6 +3,7 @@ package io.raftctl.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
@@ -216,9 +217,9 @@ final class TrainCacheCommand extends Subcommand {
   /// Without a leader, each command would only wait for one, and the cache would lack the classes
   /// that the commands need.
   static void awaitLeader(Raftctl raftctl, Duration atMost) throws ClusterException {
-    long deadline = System.nanoTime() + atMost.toNanos();
+    Deadline deadline = Deadline.after(atMost);
     while (raftctl.run(List.of("status")) != ExitCode.DONE) {
-      if (System.nanoTime() - deadline > 0) {
+      if (deadline.isOver()) {
         throw ClusterException.unavailable(
             "the training cluster had no leader for " + atMost.toSeconds() + " s",
             "try again while the machine is less busy");

@@ -6,7 +6,7 @@ import io.raftctl.benchmark.ClusterTimes;
 import io.raftctl.benchmark.CommandTimes;
 import io.raftctl.benchmark.Timings;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /// @param name of the benchmark
 record BenchReport(Report report, String name) {
   ExitCode timings(Timings timings) {
-    report.print(table(Map.of(name, timings)), add(timings, Json.of("bench", name)));
+    report.print(table(Map.of(name, timings)), add(timings, JsonData.of("bench", name)));
     return ExitCode.DONE;
   }
 
@@ -30,7 +30,7 @@ record BenchReport(Report report, String name) {
             : "without the AOT cache; commands are faster once it exists";
     report.print(
         table(Map.of("get", times.get(), "status", times.status())) + "\n" + cache,
-        Json.of("bench", name)
+        JsonData.of("bench", name)
             .and("aotCache", times.cached())
             .and("get", add(times.get(), new JsonObject()))
             .and("status", add(times.status(), new JsonObject())));
@@ -44,9 +44,9 @@ record BenchReport(Report report, String name) {
       double cpu = node.cpuPercent();
       table.row(node.id(), node.leads() ? "leader" : "follower", "%.2f".formatted(cpu));
       list.add(
-          Json.of("id", node.id()).and("leader", node.leads()).and("cpuPercent", rounded(cpu)));
+          JsonData.of("id", node.id()).and("leader", node.leads()).and("cpuPercent", rounded(cpu)));
     }
-    report.print(table, Json.of("bench", name).and("nodes", list));
+    report.print(table, JsonData.of("bench", name).and("nodes", list));
     return ExitCode.DONE;
   }
 

@@ -6,7 +6,7 @@ import io.raftctl.benchmark.Load;
 import io.raftctl.benchmark.LoadResult;
 import io.raftctl.benchmark.Samples;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import java.time.Duration;
@@ -75,7 +75,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
 
   private JsonObject json(LoadResult result) {
     Load load = result.load();
-    return Json.of("bench", "load")
+    return JsonData.of("bench", "load")
         .and("nodes", own == null ? null : own.nodes())
         .and("fileSystem", own == null ? null : own.fileSystem())
         .and("clients", load.clients())
@@ -98,7 +98,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
   }
 
   private static JsonObject json(Samples samples, Duration measured) {
-    return Json.of("done", samples.done())
+    return JsonData.of("done", samples.done())
         .and("donePerSecond", BenchReport.rounded(samples.perSecond(measured)))
         .and("failed", samples.failed())
         .and("unknown", samples.unknown())

@@ -4,7 +4,7 @@ import com.grack.nanojson.JsonArray;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
@@ -203,14 +203,14 @@ public final class CertCommand extends Subcommand {
           String.join(",", holder.hosts()),
           issued.ends());
       certificates.add(
-          Json.of("name", issued.name())
+          JsonData.of("name", issued.name())
               .and("nodes", holder.nodes())
               .and("clients", holder.clients())
               .and("hosts", holder.hosts())
               .and("roles", holder.roles().stream().map(ClientRole::text).toList())
               .and("ends", issued.ends().toString()));
     }
-    report.print(table, Json.of("certificates", certificates));
+    report.print(table, JsonData.of("certificates", certificates));
     return ExitCode.DONE;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.cli.check;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -126,8 +127,7 @@ public final class CheckCommand extends Subcommand {
   private Verdict check(History history, Model<?> checked) throws InterruptedException {
     Runtime machine = Runtime.getRuntime();
     Duration limit = time.getValue();
-    long deadline = limit == null ? Long.MAX_VALUE : System.nanoTime() + limit.toNanos();
-    BooleanSupplier expired = limit == null ? () -> false : () -> System.nanoTime() - deadline >= 0;
+    BooleanSupplier expired = limit == null ? () -> false : Deadline.after(limit)::isOver;
     Checker checker = new Checker(machine.availableProcessors(), machine.maxMemory() / 2);
     return checker.check(checked, history.operations(), expired);
   }

@@ -3,7 +3,7 @@ package io.raftctl.cli.check;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.FileErrors;
 import io.raftctl.linearizability.History;
@@ -70,7 +70,7 @@ record CheckReport(
   }
 
   private JsonObject json(String verdict, Duration took) {
-    return Json.of("verdict", verdict)
+    return JsonData.of("verdict", verdict)
         .and("model", model.word())
         .and("operations", history.operations().size())
         .and("clients", clients())
@@ -168,7 +168,7 @@ record CheckReport(
   }
 
   private JsonObject json(Operation operation) {
-    return Json.of("client", operation.client())
+    return JsonData.of("client", operation.client())
         .and("operation", operation.toString())
         .and("call", operation.call())
         .and("return", operation.end() == Operation.OPEN ? null : operation.end());

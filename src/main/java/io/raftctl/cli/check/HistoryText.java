@@ -62,15 +62,13 @@ final class HistoryText {
       return ClusterException.local(
           name + " has Jepsen's binary format", "use the history.edn beside it");
     }
-    String packer =
-        PACKERS.entrySet().stream()
-            .filter(it -> signature.startsWith(it.getKey()))
-            .map(Map.Entry::getValue)
-            .findFirst()
-            .orElse("");
-    return packer.isEmpty()
-        ? ClusterException.local(name + otherwise, hint)
-        : ClusterException.local(name + " is compressed with " + packer, "decompress it first");
+    for (Map.Entry<String, String> packer : PACKERS.entrySet()) {
+      if (signature.startsWith(packer.getKey())) {
+        return ClusterException.local(
+            name + " is compressed with " + packer.getValue(), "decompress it first");
+      }
+    }
+    return ClusterException.local(name + otherwise, hint);
   }
 
   private static String signature(Path path) {

@@ -108,7 +108,7 @@ public final class EventRecording implements EventSink, KeptEvents {
     return wholeFromMicros <= event.atMicros() && event.atMicros() <= wholeToMicros;
   }
 
-  private void thinOut() throws IOException {
+  private void thinOut() {
     ThinnedEvents left = new ThinnedEvents();
     int surplus = thinned - earlierMax;
     for (RecordedEvent event : events.subList(0, thinned)) {
@@ -236,7 +236,7 @@ public final class EventRecording implements EventSink, KeptEvents {
   }
 
   /// The events since a moment, after the state of each node at that moment.
-  private List<RecordedEvent> from(long fromMicros) throws IOException {
+  private List<RecordedEvent> from(long fromMicros) {
     // `take` may append events older than those of `add`.
     events.sort(Comparator.comparingLong(RecordedEvent::atMicros));
     ThinnedEvents shown = new ThinnedEvents();

@@ -1,11 +1,12 @@
 package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -15,9 +16,11 @@ import io.raftctl.server.StartException;
 import io.raftctl.statemachine.exec.ExecSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs in this process, until a signal stops it or it stops itself.
@@ -45,6 +48,14 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     return new ForegroundNode(settings, report, server);
   }
 
+  /// The addresses that other hosts reach, as in `A or B`; empty if there are none.
+  public static String exposed(List<Address> ports) {
+    return ports.stream()
+        .filter(port -> !port.isLoopback())
+        .map(Address::toString)
+        .collect(Collectors.joining(" or "));
+  }
+
   /// Writes a line to the log of a node, which is standard error.
   public static void log(Console console, String id, String line) {
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
@@ -53,7 +64,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
 
   /// The node's id, cluster, addresses and data directory, for `-o json`.
   public JsonObject json() {
-    return Json.of("cluster", settings.cluster())
+    return JsonData.of("cluster", settings.cluster())
         .and("id", settings.id().toString())
         .and("address", String.valueOf(server.address()))
         .and("listen", server.listening().toString())

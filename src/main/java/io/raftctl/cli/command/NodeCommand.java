@@ -17,7 +17,6 @@ import java.io.OutputStream;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// `node`: runs one node of a cluster until it is stopped.
@@ -86,11 +85,7 @@ public final class NodeCommand extends Subcommand {
 
   /// Warns of ports that other hosts reach without TLS; empty if there are none.
   static String warning(@Nullable NodeTls tls, List<Address> ports) {
-    String open =
-        ports.stream()
-            .filter(port -> !port.isLoopback())
-            .map(Address::toString)
-            .collect(Collectors.joining(" or "));
+    String open = ForegroundNode.exposed(ports);
     if (open.isEmpty() || (tls != null && tls.mode() == NodeTls.Mode.REQUIRE)) {
       return "";
     }

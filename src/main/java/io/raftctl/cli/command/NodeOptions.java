@@ -160,13 +160,8 @@ final class NodeOptions {
   }
 
   private static NodeTls.Mode parseMode(String text) {
-    return switch (text) {
-      case "accept" -> NodeTls.Mode.ACCEPT;
-      case "prefer" -> NodeTls.Mode.PREFER;
-      case "require" -> NodeTls.Mode.REQUIRE;
-      default ->
-          throw new IllegalArgumentException("'" + text + "' is not accept, prefer or require");
-    };
+    return NodeTls.Mode.valueOf(
+        Options.oneOf(text, "accept", "prefer", "require").toUpperCase(Locale.ROOT));
   }
 
   /// @param tls the use of TLS, or null
@@ -242,7 +237,7 @@ final class NodeOptions {
     return new ExecSettings(
         command,
         protocol,
-        value(id, env, "1", Function.identity()),
+        id(env),
         value(execTimeout, env, "1m", text -> parseOrZero(text, "24h")));
   }
 
@@ -269,8 +264,7 @@ final class NodeOptions {
 
   /// The text of the option or its variable; empty if neither is set.
   private static String text(OptionSpec option, Map<String, String> env) {
-    String given = option.getValue();
-    return given != null ? given : env.getOrDefault(Options.variable(option), "");
+    return Options.valueOr(option, env.getOrDefault(Options.variable(option), ""));
   }
 
   private static String join(Collection<NodeId> ids) {
@@ -325,10 +319,6 @@ final class NodeOptions {
   }
 
   private static boolean parsePackets(String text) {
-    return switch (text) {
-      case "packets" -> true;
-      case "links" -> false;
-      default -> throw new IllegalArgumentException("'" + text + "' is not packets or links");
-    };
+    return Options.oneOf(text, "packets", "links").equals("packets");
   }
 }

@@ -140,6 +140,17 @@ public final class Options {
     return Boolean.TRUE.equals(flag.getValue());
   }
 
+  /// Returns the text if it is one of the words.
+  ///
+  /// @throws IllegalArgumentException if it is none of them
+  public static String oneOf(String text, String... words) {
+    if (!List.of(words).contains(text)) {
+      throw new IllegalArgumentException(
+          "'" + text + "' is not " + Syntax.alternatives(List.of(words)));
+    }
+    return text;
+  }
+
   /// The whole number in a text.
   ///
   /// @throws IllegalArgumentException with the message `refusal` if there is none within the limits

@@ -62,7 +62,8 @@ public final class PageFile {
     }
   }
 
-  private static IOException unwritable(Path file, IOException cause) {
+  /// The error for a file that an option names.
+  public static IOException unwritable(Path file, IOException cause) {
     return new IOException(
         "cannot write %s: %s; choose another file".formatted(file, FileErrors.reason(cause)),
         cause);

@@ -1,10 +1,9 @@
 package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
-import com.grack.nanojson.JsonParser;
-import com.grack.nanojson.JsonParserException;
+import io.raftctl.api.Json;
 import io.raftctl.events.JsonLine;
-import java.io.IOException;
+import java.util.Objects;
 import java.util.Set;
 
 /// An event as text, which takes less memory than objects.
@@ -33,11 +32,7 @@ record RecordedEvent(long atMicros, boolean isRare, boolean hasState, String tex
     return new RecordedEvent(event.getLong("at"), isRare, event.has("now"), json.toString());
   }
 
-  JsonObject json() throws IOException {
-    try {
-      return JsonParser.object().from(text);
-    } catch (JsonParserException e) {
-      throw new IOException("an event is not a JSON object", e);
-    }
+  JsonObject json() {
+    return Objects.requireNonNull(Json.object(text), text);
   }
 }

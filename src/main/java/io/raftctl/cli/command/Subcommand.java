@@ -28,7 +28,7 @@ public abstract class Subcommand {
 
   /// The model, which holds the options and parameters of this instance.
   public final CommandSpec spec(String name) {
-    String[] lines = help().lines().toArray(String[]::new);
+    String[] lines = help().stripTrailing().split("\n", -1);
     CommandSpec spec = syntax.spec().name(name);
     spec.usageMessage().description(lines[0]).footer(Arrays.copyOfRange(lines, 1, lines.length));
     return spec;

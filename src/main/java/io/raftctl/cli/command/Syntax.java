@@ -164,7 +164,7 @@ public final class Syntax {
   }
 
   /// The words as in `run, ls or show`.
-  private static String alternatives(List<String> words) {
+  static String alternatives(List<String> words) {
     return words.size() == 1
         ? words.getLast()
         : String.join(", ", words.subList(0, words.size() - 1)) + " or " + words.getLast();

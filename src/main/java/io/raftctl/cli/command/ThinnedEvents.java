@@ -1,9 +1,8 @@
 package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.server.live.LocalEvents;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -38,7 +37,7 @@ final class ThinnedEvents {
     if (missing > 0 && !kept.isEmpty()) {
       kept.add(
           RecordedEvent.of(
-              Json.of("at", missingFromMicros).and("what", "gap").and("count", missing)));
+              JsonData.of("at", missingFromMicros).and("what", "gap").and("count", missing)));
     }
     addChanges(event.atMicros());
     kept.add(event);
@@ -50,12 +49,12 @@ final class ThinnedEvents {
     changes.forEach(
         (node, state) ->
             kept.add(
-                RecordedEvent.of(Json.of("at", atMicros).and("node", node).and("now", state))));
+                RecordedEvent.of(JsonData.of("at", atMicros).and("node", node).and("now", state))));
     changes.clear();
   }
 
   /// Keeps rare events, and the state of the nodes once a second. Leaves out other events.
-  void keepIfRare(RecordedEvent event) throws IOException {
+  void keepIfRare(RecordedEvent event) {
     boolean isDue = event.hasState() && event.atMicros() >= sampledMicros + SAMPLE_MICROS;
     if (isDue || event.isRare()) {
       sampledMicros = event.atMicros();
@@ -67,7 +66,7 @@ final class ThinnedEvents {
 
   /// Leaves out an event of any kind. If events before it are kept, the list gets a gap with the
   /// number of missing events.
-  void drop(RecordedEvent event) throws IOException {
+  void drop(RecordedEvent event) {
     missingFromMicros = missing == 0 ? event.atMicros() : missingFromMicros;
     JsonObject json = event.json();
     // The event may itself be a gap that counts missing events.

@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +20,7 @@ public final class VersionCommand extends Subcommand {
     String commit = build().getProperty("commit", "unknown");
     if (report.json()) { // The text does not wait for usesCache(), which is slow.
       report.line(
-          Json.of("version", version())
+          JsonData.of("version", version())
               .and("commit", commit)
               .and("java", String.valueOf(Runtime.version()))
               .and("aotCache", usesCache()));

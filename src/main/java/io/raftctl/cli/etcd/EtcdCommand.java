@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /// `etcd`: runs a node with the flags and the environment variables of etcd.
 ///
@@ -58,12 +57,9 @@ public final class EtcdCommand extends Subcommand {
     }
     String name = given.text("name", FlagSettings.NAME);
     Consumer<String> log = line -> ForegroundNode.log(console, name, line);
-    flags
-        .unknownVariables(console.env())
-        .forEach(
-            variable ->
-                log.accept(
-                    "the variable " + variable + " is ignored, because etcd has no such setting"));
+    for (String variable : flags.unknownVariables(console.env())) {
+      log.accept("the variable " + variable + " is ignored, because etcd has no such setting");
+    }
     NodeSettings settings = FlagSettings.of(given, console.directory(), log);
     if (!settings.id().value().equals(name)) {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
@@ -116,11 +112,7 @@ public final class EtcdCommand extends Subcommand {
         open.add(port.address());
       }
     }
-    String reached =
-        open.stream()
-            .filter(address -> !address.isLoopback())
-            .map(Address::toString)
-            .collect(Collectors.joining(" or "));
+    String reached = ForegroundNode.exposed(open);
     return reached.isEmpty()
         ? ""
         : "everybody who reaches %s can read and change the data; use certificates, or a firewall"

@@ -2,6 +2,7 @@ package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
 import io.raftctl.cli.command.Durations;
+import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeSettings;
@@ -123,18 +124,9 @@ final class FlagSettings {
   }
 
   private static Retention retention(FlagValues flags) throws ClusterException {
-    boolean isPeriodic =
+    String mode =
         flags.parse(
-            "auto-compaction-mode",
-            "periodic",
-            mode ->
-                switch (mode) {
-                  case "periodic" -> true;
-                  case "revision" -> false;
-                  default ->
-                      throw new IllegalArgumentException(
-                          "'" + mode + "' is not periodic or revision");
-                });
+            "auto-compaction-mode", "periodic", it -> Options.oneOf(it, "periodic", "revision"));
     return flags.parse(
         "auto-compaction-retention",
         "0",
@@ -143,7 +135,7 @@ final class FlagSettings {
             return new Retention.Unlimited();
           }
           boolean isNumber = text.matches("[0-9]{1,18}");
-          if (isPeriodic) {
+          if (mode.equals("periodic")) {
             return new Retention.Period(span(isNumber ? text + "h" : text));
           }
           if (!isNumber) {

@@ -88,13 +88,14 @@ record InitialMembers(
           "the URLs of --initial-cluster and --listen-peer-urls mix http and https",
           "use one of them");
     }
-    boolean joins = flags.parse("initial-cluster-state", "new", InitialMembers::parseExists);
+    String state =
+        flags.parse("initial-cluster-state", "new", it -> Options.oneOf(it, "new", "existing"));
     InitialMembers found;
     if (owner != null) {
       found = ofOwner(owner, ofNewCluster(flags, all), directory);
     } else {
       requireNoNodesIn(directory);
-      found = joins ? lookUp(own, all) : ofNewCluster(flags, all);
+      found = state.equals("existing") ? lookUp(own, all) : ofNewCluster(flags, all);
     }
     found.write(directory, file);
     return found;
@@ -164,14 +165,6 @@ record InitialMembers(
       }
     }
     return members;
-  }
-
-  private static boolean parseExists(String text) {
-    return switch (text) {
-      case "new" -> false;
-      case "existing" -> true;
-      default -> throw new IllegalArgumentException("'" + text + "' is not new or existing");
-    };
   }
 
   private static InitialMembers ofNewCluster(FlagValues flags, SortedMap<String, EtcdUrl> all)

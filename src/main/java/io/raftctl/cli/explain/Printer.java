@@ -5,7 +5,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.page.explanation.ExplainedRun;
@@ -137,11 +137,11 @@ final class Printer {
     for (Explanation explanation : explanations) {
       List<JsonObject> sentences =
           explanation.sentences().stream().map(it -> add(it, new JsonObject())).toList();
-      about.add(Json.of("title", explanation.title()).and("sentences", sentences));
+      about.add(JsonData.of("title", explanation.title()).and("sentences", sentences));
     }
     List<JsonObject> events =
-        moments.stream().map(it -> add(it.sentence(), Json.of("at", it.atMicros()))).toList();
-    return Json.of("at", nowMicros).and("explanations", about).and("events", events);
+        moments.stream().map(it -> add(it.sentence(), JsonData.of("at", it.atMicros()))).toList();
+    return JsonData.of("at", nowMicros).and("explanations", about).and("events", events);
   }
 
   private static JsonObject add(Sentence sentence, JsonObject json) {

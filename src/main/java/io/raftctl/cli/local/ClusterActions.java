@@ -2,7 +2,7 @@ package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
@@ -53,7 +53,7 @@ record ClusterActions(
           cluster.directory());
     }
     report.print(
-        table, Json.of("clusters", clusters.stream().map(ClusterActions::withState).toList()));
+        table, JsonData.of("clusters", clusters.stream().map(ClusterActions::withState).toList()));
     return ExitCode.DONE;
   }
 
@@ -80,7 +80,7 @@ record ClusterActions(
   }
 
   private static ExitCode print(String done, ClusterDescription cluster, Report report) {
-    report.print(done + " " + cluster.name(), Json.of(done, cluster.name()));
+    report.print(done + " " + cluster.name(), JsonData.of(done, cluster.name()));
     return ExitCode.DONE;
   }
 
@@ -138,7 +138,8 @@ record ClusterActions(
 
   private static JsonObject withState(ClusterDescription cluster) {
     JsonObject json =
-        Json.of("state", cluster.state().word()).and("directory", cluster.directory().toString());
+        JsonData.of("state", cluster.state().word())
+            .and("directory", cluster.directory().toString());
     json.putAll(ClusterJson.toJson(cluster));
     return json;
   }

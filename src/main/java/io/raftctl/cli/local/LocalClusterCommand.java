@@ -156,7 +156,7 @@ public final class LocalClusterCommand extends Subcommand {
             ClusterDirectory.of(
                 place == null
                     ? console.directory().resolve(DATA_FOLDER).resolve(called)
-                    : console.directory().resolve(Path.of(place))),
+                    : console.directory().resolve(place)),
             number(nodes),
             number(basePort),
             Options.isSet(ephemeral),

@@ -4,7 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -179,13 +179,13 @@ final class LogDiff {
     JsonArray logs = new JsonArray();
     for (LogSource source : sources) {
       logs.add(
-          Json.of("source", source.name())
+          JsonData.of("source", source.name())
               .and("firstIndex", source.firstIndex())
               .and("lastIndex", source.lastIndex())
               .and("inUse", source.isInUse()));
     }
-    Json json =
-        Json.of("logs", logs)
+    JsonData json =
+        JsonData.of("logs", logs)
             .and("comparedFrom", first)
             .and("sameUpTo", sameUpTo)
             .and("committedIndex", committed);
@@ -194,7 +194,7 @@ final class LogDiff {
       difference.entries.forEach(entry -> entries.add(entry == null ? null : LogLine.json(entry)));
       json.put(
           "difference",
-          Json.of("index", difference.index)
+          JsonData.of("index", difference.index)
               .and("wrong", difference.wrong)
               .and("entries", entries));
     }

@@ -1,7 +1,7 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.client.LogEntry;
 import io.raftctl.store.ReadableText;
 import java.util.Base64;
@@ -56,7 +56,7 @@ final class LogLine {
 
   static JsonObject json(LogEntry entry) {
     JsonObject json =
-        Json.of("index", entry.index()).and("term", entry.term()).and("kind", entry.kind());
+        JsonData.of("index", entry.index()).and("term", entry.term()).and("kind", entry.kind());
     if (entry.requestId() != null) {
       json.put("requestId", entry.requestId());
     }

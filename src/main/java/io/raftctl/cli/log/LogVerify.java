@@ -3,7 +3,7 @@ package io.raftctl.cli.log;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -73,7 +73,8 @@ record LogVerify(AdminClient cluster, Report report) {
   }
 
   private static JsonObject json(String word, Verification.Result result, boolean inUse) {
-    JsonObject json = Json.of("source", word).and("intact", result.intact()).and("inUse", inUse);
+    JsonObject json =
+        JsonData.of("source", word).and("intact", result.intact()).and("inUse", inUse);
     Identity identity = result.identity();
     if (identity != null) {
       json.put("cluster", identity.cluster());
@@ -133,7 +134,7 @@ record LogVerify(AdminClient cluster, Report report) {
     boolean intact = reading.finding.isEmpty();
     if (report.json()) {
       report.line(
-          Json.of("source", word)
+          JsonData.of("source", word)
               .and("intact", intact)
               .and("firstIndex", log.firstIndex())
               .and("lastIndex", log.lastIndex())

@@ -9,7 +9,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -243,21 +243,23 @@ public final class RecoverCommand extends Subcommand {
 
   private static JsonObject json(Plan plan, String target, Report report) {
     Survivor survivor = plan.survivor;
-    JsonObject json =
-        Json.of("dryRun", plan.dry).and("cluster", plan.cluster).and("id", plan.id.value());
     Path path = report.console().directory().resolve(target);
-    json.put("dataDir", path.toAbsolutePath().normalize().toString());
-    json.put("term", survivor.newTerm());
-    json.put("fromCluster", survivor.identity().cluster());
-    json.put("fromId", survivor.identity().node().value());
-    json.put("fromTerm", survivor.term());
-    json.put("termLost", survivor.lostHardState());
-    json.put("snapshotIndex", survivor.base().index());
-    json.put("committedIndex", plan.committed);
-    json.put("lastIndex", survivor.last().index());
-    json.put("lastTerm", survivor.last().term());
-    json.put("doubtfulEntries", plan.doubtful());
-    json.put("givenUpIndex", survivor.givenUp());
+    JsonObject json =
+        JsonData.of("dryRun", plan.dry)
+            .and("cluster", plan.cluster)
+            .and("id", plan.id.value())
+            .and("dataDir", path.toAbsolutePath().normalize().toString())
+            .and("term", survivor.newTerm())
+            .and("fromCluster", survivor.identity().cluster())
+            .and("fromId", survivor.identity().node().value())
+            .and("fromTerm", survivor.term())
+            .and("termLost", survivor.lostHardState())
+            .and("snapshotIndex", survivor.base().index())
+            .and("committedIndex", plan.committed)
+            .and("lastIndex", survivor.last().index())
+            .and("lastTerm", survivor.last().term())
+            .and("doubtfulEntries", plan.doubtful())
+            .and("givenUpIndex", survivor.givenUp());
     plan.notes.addTo(json);
     return json;
   }

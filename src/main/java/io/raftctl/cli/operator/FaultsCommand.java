@@ -9,7 +9,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -152,7 +152,7 @@ public final class FaultsCommand extends Subcommand {
 
     ExitCode end() {
       if (report.json() && !done.isEmpty()) {
-        report.line(Json.of("nodes", done));
+        report.line(JsonData.of("nodes", done));
       }
       return problems.isEmpty() ? ExitCode.DONE : report.fail(together());
     }
@@ -176,7 +176,7 @@ public final class FaultsCommand extends Subcommand {
   }
 
   private static JsonObject json(String name, BlockedLinks faults) {
-    return Json.of("id", name)
+    return JsonData.of("id", name)
         .and("blocked", faults.blocked())
         .and("blockedLinks", faults.blockedLinks());
   }

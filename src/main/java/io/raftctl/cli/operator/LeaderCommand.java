@@ -4,7 +4,7 @@ import io.raftctl.api.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -56,7 +56,7 @@ public final class LeaderCommand extends Subcommand {
     String leader = String.valueOf(status.leader());
     report.print(
         leader + " leads term " + status.term(),
-        Json.of("leader", leader).and("term", status.term()));
+        JsonData.of("leader", leader).and("term", status.term()));
     return target == null || target.equals(leader)
         ? ExitCode.DONE
         : report.negative(

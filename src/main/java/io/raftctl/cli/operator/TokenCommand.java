@@ -6,7 +6,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
@@ -152,7 +152,7 @@ public final class TokenCommand extends Subcommand {
           token.id(), dash(token.name()), String.join(",", token.roles()), dash(token.prefix()));
     }
     report.print(
-        table, Json.of("tokens", list.tokens().stream().map(TokenList.Token::json).toList()));
+        table, JsonData.of("tokens", list.tokens().stream().map(TokenList.Token::json).toList()));
     return ExitCode.DONE;
   }
 

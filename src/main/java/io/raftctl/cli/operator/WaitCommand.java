@@ -10,7 +10,7 @@ import io.raftctl.api.Observation;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
@@ -119,7 +119,7 @@ public final class WaitCommand extends Subcommand {
   private static @Nullable JsonObject leader(ClusterStatus status) {
     return status.leader() == null
         ? null
-        : Json.of("leader", status.leader()).and("term", status.term());
+        : JsonData.of("leader", status.leader()).and("term", status.term());
   }
 
   private static Check converged(Convergence convergence) {
@@ -138,7 +138,7 @@ public final class WaitCommand extends Subcommand {
   }
 
   private static JsonObject at(long index, long term) {
-    return Json.of("index", index).and("term", term);
+    return JsonData.of("index", index).and("term", term);
   }
 
   /// The text is the same as that of `wait` at the prompt.

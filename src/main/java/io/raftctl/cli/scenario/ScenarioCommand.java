@@ -7,7 +7,7 @@ import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
@@ -102,7 +102,7 @@ public final class ScenarioCommand extends Subcommand {
       report.print(
           "%-24s%s%s"
               .formatted(story.name(), story.title(), story.processes() ? " (--processes)" : ""),
-          Json.of("name", story.name())
+          JsonData.of("name", story.name())
               .and("title", story.title())
               .and("processes", story.processes()));
     }

@@ -2,7 +2,7 @@ package io.raftctl.cli.scenario;
 
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.FileErrors;
 import io.raftctl.scenario.BuiltInScenarios;
@@ -46,7 +46,7 @@ final class StoryPages {
       Path written = Path.of(name, story.name() + ".html");
       report.print(
           "wrote %s: %s".formatted(written, story.title()),
-          Json.of("name", story.name())
+          JsonData.of("name", story.name())
               .and("title", story.title())
               .and("page", written.toString()));
     }

@@ -3,7 +3,6 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.cli.command.PageFile;
-import io.raftctl.client.FileErrors;
 import io.raftctl.simulation.coverage.Coverage;
 import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.simulation.observers.RunObservers;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The optional files of a run: the trace and the page of a single seed, and the history of the
@@ -46,8 +46,7 @@ final class RunFiles implements AutoCloseable {
     try {
       return file == null ? null : new PrintWriter(Files.newBufferedWriter(file, UTF_8));
     } catch (IOException e) {
-      throw new IOException(
-          "cannot write %s: %s; choose another file".formatted(file, FileErrors.reason(e)), e);
+      throw PageFile.unwritable(Objects.requireNonNull(file), e);
     }
   }
 

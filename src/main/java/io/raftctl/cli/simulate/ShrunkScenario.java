@@ -3,7 +3,7 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.client.FileErrors;
 import io.raftctl.simulation.Simulation.Shrunk;
 import io.raftctl.simulation.SimulationFailure;
@@ -74,7 +74,7 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   }
 
   JsonObject json() {
-    return Json.of("file", file)
+    return JsonData.of("file", file)
         .and("runs", shrunk.runs())
         .and("nodes", shrunk.script().world().nodes())
         .and("requests", requests(shrunk.script()))

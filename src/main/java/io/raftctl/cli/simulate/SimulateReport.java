@@ -4,7 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.benchmark.CpuTime;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.simulation.SimulationFailure;
 import io.raftctl.simulation.coverage.Coverage;
@@ -80,7 +80,7 @@ final class SimulateReport {
   }
 
   private JsonObject json(Totals totals) {
-    return Json.of("seed", seeds.first())
+    return JsonData.of("seed", seeds.first())
         .and("seeds", totals.seeds())
         .and("traceHash", HexFormat.of().toHexDigits(totals.traceHash()))
         .and("steps", totals.steps())
@@ -94,7 +94,7 @@ final class SimulateReport {
   }
 
   private JsonObject coverageJson() {
-    return Json.of("pairs", coverage.pairs())
+    return JsonData.of("pairs", coverage.pairs())
         .and("marks", coverage.marks())
         .and("marksKnown", Coverage.marksKnown())
         .and("marksMissed", coverage.marksMissed().stream().map(Mark::word).toList())
@@ -110,7 +110,8 @@ final class SimulateReport {
     json.put("replay", failure.replay());
     JsonArray nodes = new JsonArray();
     for (SimulationFailure.Last last : failure.nodes()) {
-      nodes.add(Json.of("id", last.node()).and("state", last.state()).and("events", last.events()));
+      nodes.add(
+          JsonData.of("id", last.node()).and("state", last.state()).and("events", last.events()));
     }
     json.put("nodes", nodes);
   }

@@ -1,7 +1,7 @@
 package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
@@ -101,14 +101,14 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
   }
 
   public void addTo(JsonObject json) {
-    List<Json> all = tokens.stream().map(RestoreNotes::json).toList();
+    List<JsonData> all = tokens.stream().map(RestoreNotes::json).toList();
     json.put("revisionRaised", options.raisesRevision());
     json.put("tokens", options.dropsTokens() ? List.of() : all);
     json.put("droppedTokens", options.dropsTokens() ? all : List.of());
   }
 
-  private static Json json(AccessToken token) {
-    return Json.of("id", token.id())
+  private static JsonData json(AccessToken token) {
+    return JsonData.of("id", token.id())
         .and("name", token.name())
         .and("roles", token.roles())
         .and("prefix", token.prefix());

@@ -4,7 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.NewNode;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.ClusterException;
@@ -38,7 +38,7 @@ public record SnapshotFiles(Report report) {
   /// The description of an intact snapshot file, without the state in it.
   private record Found(SnapshotHeader header, Snapshot snapshot) {
     JsonObject json(String name) {
-      return Json.of("file", name)
+      return JsonData.of("file", name)
           .and("index", snapshot.last().index())
           .and("term", snapshot.last().term())
           .and("bytes", snapshot.bytes())
@@ -109,9 +109,11 @@ public record SnapshotFiles(Report report) {
   private void printRestored(
       Snapshot snapshot, RestoreNotes notes, String name, Path target, NodeId id, String cluster) {
     if (report.json()) {
-      JsonObject json = Json.of("cluster", cluster).and("id", id.value());
-      json.put("dataDir", target.toAbsolutePath().normalize().toString());
-      json.put("index", snapshot.last().index());
+      JsonObject json =
+          JsonData.of("cluster", cluster)
+              .and("id", id.value())
+              .and("dataDir", target.toAbsolutePath().normalize().toString())
+              .and("index", snapshot.last().index());
       notes.addTo(json);
       report.line(json);
     } else {
@@ -173,17 +175,16 @@ public record SnapshotFiles(Report report) {
       } catch (NoSuchFileException e) {
         // The node has deleted it meanwhile.
       } catch (SnapshotDamagedException e) {
-        array.add(Json.of("file", name).and("bytes", Files.size(file)).and("intact", false));
+        array.add(JsonData.of("file", name).and("bytes", Files.size(file)).and("intact", false));
         table.row(name, "-", "-", Files.size(file), "damaged");
       }
     }
-    report.print(table, Json.of("snapshots", array));
+    report.print(table, JsonData.of("snapshots", array));
     return ExitCode.DONE;
   }
 
   private static boolean isSnapshot(Path file) {
-    String name = file.getFileName().toString();
-    return name.startsWith("snapshot-");
+    return file.getFileName().toString().startsWith("snapshot-");
   }
 
   private InputStream open(String name) throws IOException {

@@ -3,7 +3,7 @@ package io.raftctl.cli.snapshot;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;
@@ -103,7 +103,7 @@ record SnapshotSave(AdminClient cluster, Report report) {
     report.print(
         "saved %s: index %d, term %d, %d bytes"
             .formatted(name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes()),
-        Json.of("file", name)
+        JsonData.of("file", name)
             .and("index", snapshot.last().index())
             .and("term", snapshot.last().term())
             .and("bytes", snapshot.bytes()));
@@ -159,19 +159,15 @@ record SnapshotSave(AdminClient cluster, Report report) {
     @Override
     public int read(byte[] bytes, int from, int length) throws IOException {
       int count = super.read(bytes, from, length);
-      if (count > 0) {
-        write(bytes, from, count);
-      }
-      return count;
-    }
-
-    private void write(byte[] bytes, int from, int count) throws RefusedException {
       try {
-        target.write(bytes, from, count);
+        if (count > 0) {
+          target.write(bytes, from, count);
+        }
       } catch (IOException e) {
         refusal = new RefusedException(e);
         throw refusal;
       }
+      return count;
     }
   }
 }

@@ -7,7 +7,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -80,7 +80,7 @@ public final class GetCommand extends Subcommand {
             : null;
     Bytes value = exact == null ? Bytes.of(read.reply()) : exact;
     if (report.json()) {
-      JsonObject json = Json.of("key", name);
+      JsonObject json = JsonData.of("key", name);
       KeyJson.add("value", value, json);
       report.line(read.addPlace(json));
     } else {

@@ -6,7 +6,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Leases;
@@ -121,7 +121,8 @@ public final class LeaseCommand extends Subcommand {
         return ended(id, report);
       }
       report.print(
-          String.valueOf(seconds), Json.of("lease", KeyJson.lease(id)).and("ttlSeconds", seconds));
+          String.valueOf(seconds),
+          JsonData.of("lease", KeyJson.lease(id)).and("ttlSeconds", seconds));
       if (Options.isSet(once) || report.console().isClosed()) {
         return ExitCode.DONE;
       }
@@ -140,7 +141,7 @@ public final class LeaseCommand extends Subcommand {
 
   private static ExitCode list(Leases leases, Report report) throws ClusterException {
     for (long id : leases.all()) {
-      report.print(KeyJson.lease(id), Json.of("lease", KeyJson.lease(id)));
+      report.print(KeyJson.lease(id), JsonData.of("lease", KeyJson.lease(id)));
     }
     return ExitCode.DONE;
   }
@@ -154,7 +155,7 @@ public final class LeaseCommand extends Subcommand {
         code = ended(id, report);
       } else if (report.json()) {
         JsonObject json =
-            Json.of("lease", KeyJson.lease(id))
+            JsonData.of("lease", KeyJson.lease(id))
                 .and("secondsLeft", lease.left())
                 .and("ttlSeconds", lease.ttl());
         KeyText.add("keys", lease.keys().stream(), json);

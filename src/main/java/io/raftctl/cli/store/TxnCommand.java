@@ -1,23 +1,23 @@
 package io.raftctl.cli.store;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.etcd.KeyJson;
-import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestRules;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.util.List;
 
 /// `txn`: reads and changes several keys at once, if conditions hold.
 public final class TxnCommand extends Subcommand {
@@ -92,27 +92,17 @@ public final class TxnCommand extends Subcommand {
   }
 
   /// One object for each operation that ran.
-  private static JsonArray results(Result.Txn txn) {
-    JsonArray results = new JsonArray();
-    for (Result result : txn.results()) {
-      JsonObject json = new JsonObject();
-      switch (result) {
-        case Result.Range range -> {
-          JsonArray keys = new JsonArray();
-          for (KeyValue pair : range.pairs()) {
-            keys.add(KeyJson.of(pair, false));
-          }
-          json.put("keys", keys);
-        }
-        case Result.DeleteRange delete -> json.put("deleted", delete.deleted());
-        case Result.Txn inner -> {
-          json.put("ok", inner.succeeded());
-          json.put("results", results(inner));
-        }
-        default -> json.put("reply", "OK");
-      }
-      results.add(json);
-    }
-    return results;
+  private static List<JsonData> results(Result.Txn txn) {
+    return txn.results().stream().map(TxnCommand::json).toList();
+  }
+
+  private static JsonData json(Result result) {
+    return switch (result) {
+      case Result.Range range ->
+          JsonData.of("keys", range.pairs().stream().map(pair -> KeyJson.of(pair, false)).toList());
+      case Result.DeleteRange delete -> JsonData.of("deleted", delete.deleted());
+      case Result.Txn inner -> JsonData.of("ok", inner.succeeded()).and("results", results(inner));
+      default -> JsonData.of("reply", "OK");
+    };
   }
 }

@@ -1,10 +1,10 @@
 package io.raftctl.cli.store;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Json;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
@@ -58,15 +58,12 @@ final class TxnText {
 
   private static Request.Txn txn(JsonObject json) {
     requireKnown(json, Set.of("if", "then", "else"));
-    List<Request.Compare> compares = new ArrayList<>();
-    objects(json, "if").forEach(it -> compares.add(compare(it)));
+    List<Request.Compare> compares = objects(json, "if").stream().map(TxnText::compare).toList();
     return new Request.Txn(compares, operations(json, "then"), operations(json, "else"));
   }
 
   private static List<Request.Operation> operations(JsonObject json, String field) {
-    List<Request.Operation> operations = new ArrayList<>();
-    objects(json, field).forEach(it -> operations.add(operation(it)));
-    return operations;
+    return objects(json, field).stream().map(TxnText::operation).toList();
   }
 
   private static Request.Operation operation(JsonObject json) {
@@ -194,19 +191,11 @@ final class TxnText {
   }
 
   private static List<JsonObject> objects(JsonObject json, String field) {
-    Object list = json.getOrDefault(field, new JsonArray());
-    List<JsonObject> objects = new ArrayList<>();
-    if (list instanceof JsonArray array) {
-      for (Object element : array) {
-        if (element instanceof JsonObject object) {
-          objects.add(object);
-        }
-      }
-      if (objects.size() == array.size()) {
-        return objects;
-      }
+    List<JsonObject> objects = json.has(field) ? Json.objects(json, field) : List.of();
+    if (objects == null) {
+      throw new IllegalArgumentException("'" + field + "' must be a list of objects" + ADVICE);
     }
-    throw new IllegalArgumentException("'" + field + "' must be a list of objects" + ADVICE);
+    return objects;
   }
 
   private static void requireKnown(JsonObject json, Set<String> known) {

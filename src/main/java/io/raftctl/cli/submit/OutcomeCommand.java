@@ -8,7 +8,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
@@ -67,7 +67,7 @@ public final class OutcomeCommand extends Subcommand {
         Reply reply = ReadableText.reply(new Reply(sent.ok(), sent.reply()));
         Done first =
             new Done(sent.requestId(), sent.index(), sent.term(), reply.ok(), reply.text());
-        JsonObject json = Json.of("state", "applied");
+        JsonObject json = JsonData.of("state", "applied");
         json.putAll(Submission.json(first));
         report.print("applied at index " + first.index() + "\n" + first.reply(), json);
         if (Submission.mayBeAltered(first.reply())) {
@@ -89,8 +89,8 @@ public final class OutcomeCommand extends Subcommand {
     };
   }
 
-  private static Json state(String state, RequestId id) {
-    return Json.of("state", state).and("requestId", id.toString());
+  private static JsonData state(String state, RequestId id) {
+    return JsonData.of("state", state).and("requestId", id.toString());
   }
 
   private static Problem forgotten(RequestId id) {

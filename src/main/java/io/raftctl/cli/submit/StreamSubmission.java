@@ -3,7 +3,7 @@ package io.raftctl.cli.submit;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
@@ -11,6 +11,8 @@ import io.raftctl.client.Outcome.Indeterminate;
 import io.raftctl.client.Outcome.NotApplied;
 import io.raftctl.client.stream.StreamClient;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -68,11 +70,9 @@ final class StreamSubmission {
 
   // The following fields belong to the thread that prints.
   private ExitCode code = ExitCode.DONE;
-  private @Nullable Line firstNotApplied;
-  private @Nullable Line firstUnknown;
+  private final List<Line> notApplied = new ArrayList<>();
+  private final List<Line> unknown = new ArrayList<>();
   private long done;
-  private int notApplied;
-  private int unknown;
 
   /// The number of lines that were done after a line that was not.
   private int notPrinted;
@@ -214,20 +214,14 @@ final class StreamSubmission {
     }
     Outcome outcome = line.outcome().join();
     switch (outcome) {
-      case Done _ when notApplied + unknown > 0 -> notPrinted++;
+      case Done _ when !notApplied.isEmpty() || !unknown.isEmpty() -> notPrinted++;
       case Done reply -> {
         print(line.number(), reply);
         code = reply.ok() ? code : ExitCode.NEGATIVE;
         done++;
       }
-      case NotApplied _ -> {
-        firstNotApplied = firstNotApplied == null ? line : firstNotApplied;
-        notApplied++;
-      }
-      case Indeterminate _ -> {
-        firstUnknown = firstUnknown == null ? line : firstUnknown;
-        unknown++;
-      }
+      case NotApplied _ -> notApplied.add(line);
+      case Indeterminate _ -> unknown.add(line);
     }
     addUnprinted(-memory(outcome));
   }
@@ -235,7 +229,7 @@ final class StreamSubmission {
   private void print(long number, Done done) {
     altered |= Submission.mayBeAltered(done.reply());
     if (report.json()) {
-      JsonObject json = Json.of("line", number);
+      JsonObject json = JsonData.of("line", number);
       json.putAll(Submission.json(done));
       report.line(json);
     } else {
@@ -252,16 +246,16 @@ final class StreamSubmission {
   /// Reports the first unknown outcome, or else the first command that was not applied. The number
   /// of other lines is that of lines with the same kind of outcome.
   private ExitCode conclude() {
-    Line worst = firstUnknown != null ? firstUnknown : firstNotApplied;
-    if (worst == null) {
+    List<Line> alike = unknown.isEmpty() ? notApplied : unknown;
+    if (alike.isEmpty()) {
       return closed && !ended ? leftOut() : code;
     }
-    int alike = firstUnknown != null ? unknown : notApplied;
+    Line worst = alike.getFirst();
     String more =
-        switch (alike) {
+        switch (alike.size()) {
           case 1 -> "";
           case 2 -> " (and another line)";
-          default -> " (and " + (alike - 1) + " other lines)";
+          default -> " (and " + (alike.size() - 1) + " other lines)";
         };
     String where = "line " + worst.number() + more + ": ";
     String left =

@@ -2,6 +2,7 @@ package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome.Done;
@@ -50,12 +51,12 @@ public final class Submission {
   }
 
   public static JsonObject json(Done done) {
-    JsonObject json = new JsonObject();
-    json.put("index", done.index());
-    json.put("term", done.term());
-    json.put("requestId", done.requestId().toString());
-    json.put("ok", done.ok());
-    json.put("reply", done.reply());
+    JsonObject json =
+        JsonData.of("index", done.index())
+            .and("term", done.term())
+            .and("requestId", done.requestId().toString())
+            .and("ok", done.ok())
+            .and("reply", done.reply());
     if (mayBeAltered(done.reply())) {
       json.put("hint", HINT);
     }

@@ -54,6 +54,11 @@ public record Console(
     return new Console(in, inputName, data, everythingElse, env, directory, wording);
   }
 
+  /// The same with other environment variables.
+  public Console withEnvironment(Map<String, String> variables) {
+    return new Console(in, inputName, out, err, variables, directory, wording);
+  }
+
   /// The same with other names for recommended commands.
   public Console wording(Wording other) {
     return new Console(in, inputName, out, err, env, directory, other);

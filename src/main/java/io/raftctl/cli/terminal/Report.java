@@ -84,7 +84,7 @@ public record Report(Console console, boolean json) {
       console.err().append("raftctl: ").append(oneLine(text)).append('\n').flush();
       return;
     }
-    JsonObject error = Json.of("code", code).and("message", message).and("hint", hint);
+    JsonObject error = JsonData.of("code", code).and("message", message).and("hint", hint);
     if (request != null) {
       error.put("requestId", request.toString());
     }

@@ -2,7 +2,7 @@ package io.raftctl.cli.torture;
 
 import io.raftctl.api.Address;
 import io.raftctl.cli.command.EventRecording;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.raft.NodeId;
@@ -69,7 +69,7 @@ final class RunRecording implements AutoCloseable {
 
   private void say(long atNanos, String text) {
     recording.add(
-        Json.of("at", startMicros + atNanos / 1000).and("what", "says").and("text", text));
+        JsonData.of("at", startMicros + atNanos / 1000).and("what", "says").and("text", text));
   }
 
   List<History.FaultPeriod> faults() {

@@ -251,18 +251,13 @@ public final class TortureCommand extends Subcommand {
     }
     ClusterRegistry registry = ClusterRegistry.ofUser(console.env());
     String name = cluster.getValue();
-    return name != null
-        ? given(name, run, registry)
-        : new NewCluster(
-            new ClusterLauncher(
-                    "torture",
-                    Options.valueOr(nodes, 5),
-                    parent,
-                    program(),
-                    registry,
-                    Options.isSet(tls))
-                .start()
-                .cluster());
+    if (name != null) {
+      return detached(name, run, registry);
+    }
+    int count = Options.valueOr(nodes, 5);
+    ClusterLauncher launcher =
+        new ClusterLauncher("torture", count, parent, program(), registry, Options.isSet(tls));
+    return new NewCluster(launcher.start().cluster());
   }
 
   private static String written(OptionSpec option, String name) throws ClusterException {
@@ -276,7 +271,7 @@ public final class TortureCommand extends Subcommand {
     return given == null ? null : Options.read(() -> Endpoints.parse(given, source));
   }
 
-  private static Target given(String name, String run, ClusterRegistry registry)
+  private static Target detached(String name, String run, ClusterRegistry registry)
       throws ClusterException {
     List<ClusterDescription> found = registry.find(name);
     if (found.size() != 1 || found.getFirst().state() != ClusterDescription.State.DETACHED) {

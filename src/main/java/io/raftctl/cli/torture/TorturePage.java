@@ -2,7 +2,7 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.linearizability.History;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.torture.Round;
@@ -10,6 +10,7 @@ import io.raftctl.torture.TorturePlan;
 import io.raftctl.torture.TortureResult;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.Span;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -31,28 +32,24 @@ record TorturePage(
   ///
   /// @param nodes the events of the nodes
   String html(ClusterPage nodes) {
-    JsonObject data = new JsonObject();
-    data.put(
-        "title", "Torture, seed %d, workload %s".formatted(plan.seed(), plan.workload().word()));
-    data.put("verdict", verdict());
-    data.put("broken", !(result instanceof TortureResult.Passed));
-    data.put("end", micros(endNanos));
-    data.put("marks", marks());
-    data.put("injected", new JsonArray(faults.stream().map(TorturePage::fault).toList()));
-    data.put("rounds", new JsonArray(rounds.stream().map(TorturePage::round).toList()));
-    data.put(
-        "leaders",
-        new JsonArray(
-            timeline.leaderChanges().stream()
-                .map(it -> array(micros(it.at()), it.term()))
-                .toList()));
-    data.put(
-        "points",
-        new JsonArray(
-            timeline.points().stream()
-                .map(it -> array(micros(it.at()), it.answers(), it.medianMicros(), it.p99Micros()))
-                .toList()));
-    return nodes.html(data);
+    List<JsonArray> leaders =
+        timeline.leaderChanges().stream().map(it -> array(micros(it.at()), it.term())).toList();
+    List<JsonArray> points =
+        timeline.points().stream()
+            .map(it -> array(micros(it.at()), it.answers(), it.medianMicros(), it.p99Micros()))
+            .toList();
+    return nodes.html(
+        JsonData.of(
+                "title",
+                "Torture, seed %d, workload %s".formatted(plan.seed(), plan.workload().word()))
+            .and("verdict", verdict())
+            .and("broken", !(result instanceof TortureResult.Passed))
+            .and("end", micros(endNanos))
+            .and("marks", marks())
+            .and("injected", new JsonArray(faults.stream().map(TorturePage::fault).toList()))
+            .and("rounds", new JsonArray(rounds.stream().map(TorturePage::round).toList()))
+            .and("leaders", new JsonArray(leaders))
+            .and("points", new JsonArray(points)));
   }
 
   private String verdict() {
@@ -76,30 +73,26 @@ record TorturePage(
       case TortureResult.NotLinearizable it ->
           marks.add(mark("Unexplained answer", it.illegal().unexplained().end()));
     }
-    rounds.stream()
-        .map(Round::gap)
-        .max(Comparator.comparing(Span::length))
-        .ifPresent(
-            wait ->
-                marks.add(
-                    mark(
-                        "Longest wait: %.1f s".formatted(wait.length().toMillis() / 1e3),
-                        wait.begin())));
+    if (!rounds.isEmpty()) {
+      Span wait = Collections.max(rounds, Comparator.comparing(it -> it.gap().length())).gap();
+      marks.add(
+          mark("Longest wait: %.1f s".formatted(wait.length().toMillis() / 1e3), wait.begin()));
+    }
     return marks;
   }
 
   private static JsonObject fault(History.FaultPeriod fault) {
-    return Json.of("at", micros(fault.begin()))
+    return JsonData.of("at", micros(fault.begin()))
         .and("end", micros(fault.end()))
         .and("text", fault.what());
   }
 
   private static JsonObject mark(String text, long atNanos) {
-    return Json.of("text", text).and("at", micros(atNanos));
+    return JsonData.of("text", text).and("at", micros(atNanos));
   }
 
   private static JsonObject round(Round round) {
-    return Json.of("number", round.number())
+    return JsonData.of("number", round.number())
         .and("action", round.action())
         .and("effects", round.fault().effects(round.effects()))
         .and("load", span(round.load()))

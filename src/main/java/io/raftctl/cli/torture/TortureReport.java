@@ -1,12 +1,11 @@
 package io.raftctl.cli.torture;
 
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.Json;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.linearizability.History;
@@ -219,28 +218,25 @@ final class TortureReport implements RoundListener {
   }
 
   private JsonObject json(TortureResult ending) {
-    JsonObject json = Json.of("seed", plan.seed()).and("roundsKept", rounds.size());
-    put(json, sum(rounds));
-    json.put("longestGapMillis", gap(rounds).toMillis());
-    json.put("workload", plan.workload().word());
-    json.put("operations", rounds.stream().mapToInt(Round::operations).sum());
-    json.put("violation", violation(ending));
-    JsonArray list = new JsonArray();
-    for (Round round : rounds) {
-      JsonObject one = new JsonObject();
-      one.put("round", round.number());
-      one.put("nemesis", round.fault().word());
-      one.put("deed", round.action());
-      one.put("effects", round.effects());
-      put(one, round.commands());
-      one.put("operations", round.operations());
-      one.put("unknown", round.unknown());
-      one.put("longestGapMillis", round.gap().length().toMillis());
-      one.put("tookMillis", round.took().toMillis());
-      list.add(one);
-    }
-    json.put("rounds", list);
-    return json;
+    return add(sum(rounds), JsonData.of("seed", plan.seed()).and("roundsKept", rounds.size()))
+        .and("longestGapMillis", gap(rounds).toMillis())
+        .and("workload", plan.workload().word())
+        .and("operations", rounds.stream().mapToInt(Round::operations).sum())
+        .and("violation", violation(ending))
+        .and("rounds", rounds.stream().map(TortureReport::json).toList());
+  }
+
+  private static JsonObject json(Round round) {
+    JsonData json =
+        JsonData.of("round", round.number())
+            .and("nemesis", round.fault().word())
+            .and("deed", round.action())
+            .and("effects", round.effects());
+    return add(round.commands(), json)
+        .and("operations", round.operations())
+        .and("unknown", round.unknown())
+        .and("longestGapMillis", round.gap().length().toMillis())
+        .and("tookMillis", round.took().toMillis());
   }
 
   private static @Nullable String violation(TortureResult ending) {
@@ -251,10 +247,10 @@ final class TortureReport implements RoundListener {
     };
   }
 
-  private static void put(JsonObject json, Tally commands) {
-    json.put("acknowledged", commands.acknowledged());
-    json.put("refused", commands.refused());
-    json.put("inDoubt", commands.unknown());
+  private static JsonData add(Tally commands, JsonData json) {
+    return json.and("acknowledged", commands.acknowledged())
+        .and("refused", commands.refused())
+        .and("inDoubt", commands.unknown());
   }
 
   private static Tally sum(List<Round> rounds) {

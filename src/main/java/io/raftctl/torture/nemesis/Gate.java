@@ -9,12 +9,6 @@ import io.raftctl.client.ClusterException;
 public final class Gate {
   private boolean closed; // Guarded by this.
 
-  /// Injects a fault.
-  @FunctionalInterface
-  public interface Injector {
-    void run() throws ClusterException;
-  }
-
   /// Injects a fault, and returns the number of its effects.
   @FunctionalInterface
   public interface CountingInjector {
@@ -24,9 +18,9 @@ public final class Gate {
   /// Runs `injector` unless the gate is closed.
   ///
   /// @throws ClusterException if the gate is closed
-  public synchronized void pass(Injector injector) throws ClusterException {
+  public synchronized void pass(Repeater.Request injector) throws ClusterException {
     requireOpen();
-    injector.run();
+    injector.send();
   }
 
   /// The same for a fault whose effects are known at once.

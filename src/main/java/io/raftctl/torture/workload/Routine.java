@@ -6,13 +6,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /// The operations that one client repeats on the shared objects. Owned by its thread.
-abstract sealed class Routine
-    permits AppendRoutine,
-        BankRoutine,
-        LeaseLockRoutine,
-        LockRoutine,
-        RegisterRoutine,
-        WatchRoutine {
+abstract class Routine {
   final RecordingClient client;
 
   /// The keys of the objects; at least one.

@@ -4,17 +4,17 @@ import com.grack.nanojson.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// A JSON object that is built in one expression. Its fields keep their order.
-public final class Json extends JsonObject {
+public final class JsonData extends JsonObject {
   private static final long serialVersionUID = 1;
 
-  private Json() {}
+  private JsonData() {}
 
-  public static Json of(String name, @Nullable Object value) {
-    return new Json().and(name, value);
+  public static JsonData of(String name, @Nullable Object value) {
+    return new JsonData().and(name, value);
   }
 
   /// Adds a field to this object.
-  public Json and(String name, @Nullable Object value) {
+  public JsonData and(String name, @Nullable Object value) {
     put(name, value);
     return this;
   }
