@@ -5,7 +5,6 @@ import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -54,16 +53,15 @@ public final class Raftctl {
       Help.print(console.err());
       return ExitCode.USAGE;
     }
-    String name = arguments.getFirst();
+    String name =
+        switch (arguments.getFirst()) {
+          case "-h", "--help" -> "help";
+          case "-V", "--version" -> "version";
+          default -> arguments.getFirst();
+        };
     List<String> rest = arguments.subList(1, arguments.size());
-    return switch (name) {
-      case "-h", "--help" -> run("help", new HelpCommand(), rest);
-      case "-V", "--version" -> run("version", new VersionCommand(), rest);
-      default -> {
-        Subcommand command = Subcommands.create(name);
-        yield command == null ? unknown(name, rest) : run(name, command, rest);
-      }
-    };
+    Subcommand command = Subcommands.create(name);
+    return command == null ? unknown(name, rest) : run(name, command, rest);
   }
 
   private ExitCode unknown(String name, List<String> rest) {

@@ -71,51 +71,54 @@ final class Subcommands {
   /// A new instance of the command that has this name, or null. Only its own class is loaded, which
   /// is why this is a switch.
   static @Nullable Subcommand create(String name) {
-    return switch (name) {
-      case "node" -> new NodeCommand();
-      case "etcd" -> new EtcdCommand();
-      case "submit" -> new SubmitCommand();
-      case "get" -> new GetCommand();
-      case "put" -> new PutCommand();
-      case "del" -> new DelCommand();
-      case "cas", "incr" -> new WriteCommand(name);
-      case "keys" -> new KeysCommand();
-      case "outcome" -> new OutcomeCommand();
-      case "txn" -> new TxnCommand();
-      case "watch" -> new WatchCommand();
-      case "history" -> new HistoryCommand();
-      case "compact" -> new CompactCommand();
-      case "lease" -> new LeaseCommand();
-      case "lock" -> new LockCommand(System::exit);
-      case "elect" -> new ElectCommand(System::exit);
-      case "status" -> new StatusCommand();
-      case "wait" -> new WaitCommand();
-      case "explain" -> new ExplainCommand();
-      case "log" -> new LogCommand();
-      case "snapshot" -> new SnapshotCommand();
-      case "recover" -> new RecoverCommand();
-      case "leader" -> new LeaderCommand();
-      case "member" -> new MemberCommand();
-      case "block" -> new FaultsCommand(true);
-      case "unblock" -> new FaultsCommand(false);
-      case "local-cluster" -> new LocalClusterCommand(PromptCommandLine::new);
-      case "with-cluster" -> new WithClusterCommand(System::exit);
-      case "cert" -> new CertCommand();
-      case "token" -> new TokenCommand();
-      case "bench" -> new BenchCommand();
-      case "simulate" -> new SimulateCommand();
-      case "torture" -> new TortureCommand();
-      case "check" -> new CheckCommand();
-      case "scenario" ->
-          new ScenarioCommand((report, words) -> new Raftctl(report.console()).run(words));
-      case "help" -> new HelpCommand();
-      case "version" -> new VersionCommand();
-      case "completion" -> new CompletionCommand();
-      // For the launcher and for installations, so in no group.
-      case "train-cache" -> new TrainCacheCommand();
-      case "man-pages" -> new ManPagesCommand();
-      default -> null;
-    };
+    // With the type Subcommand, the verifier of the JVM would load the class of each case.
+    Object command =
+        switch (name) {
+          case "node" -> new NodeCommand();
+          case "etcd" -> new EtcdCommand();
+          case "submit" -> new SubmitCommand();
+          case "get" -> new GetCommand();
+          case "put" -> new PutCommand();
+          case "del" -> new DelCommand();
+          case "cas", "incr" -> new WriteCommand(name);
+          case "keys" -> new KeysCommand();
+          case "outcome" -> new OutcomeCommand();
+          case "txn" -> new TxnCommand();
+          case "watch" -> new WatchCommand();
+          case "history" -> new HistoryCommand();
+          case "compact" -> new CompactCommand();
+          case "lease" -> new LeaseCommand();
+          case "lock" -> new LockCommand(System::exit);
+          case "elect" -> new ElectCommand(System::exit);
+          case "status" -> new StatusCommand();
+          case "wait" -> new WaitCommand();
+          case "explain" -> new ExplainCommand();
+          case "log" -> new LogCommand();
+          case "snapshot" -> new SnapshotCommand();
+          case "recover" -> new RecoverCommand();
+          case "leader" -> new LeaderCommand();
+          case "member" -> new MemberCommand();
+          case "block" -> new FaultsCommand(true);
+          case "unblock" -> new FaultsCommand(false);
+          case "local-cluster" -> new LocalClusterCommand(PromptCommandLine::new);
+          case "with-cluster" -> new WithClusterCommand(System::exit);
+          case "cert" -> new CertCommand();
+          case "token" -> new TokenCommand();
+          case "bench" -> new BenchCommand();
+          case "simulate" -> new SimulateCommand();
+          case "torture" -> new TortureCommand();
+          case "check" -> new CheckCommand();
+          case "scenario" ->
+              new ScenarioCommand((report, words) -> new Raftctl(report.console()).run(words));
+          case "help" -> new HelpCommand();
+          case "version" -> new VersionCommand();
+          case "completion" -> new CompletionCommand();
+          // For the launcher and for installations, so in no group.
+          case "train-cache" -> new TrainCacheCommand();
+          case "man-pages" -> new ManPagesCommand();
+          default -> null;
+        };
+    return (Subcommand) command;
   }
 
   /// The model of a command that is known to be in the table.
