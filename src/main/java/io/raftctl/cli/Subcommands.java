@@ -71,8 +71,9 @@ final class Subcommands {
   /// A new instance of the command that has this name, or null. Only its own class is loaded, which
   /// is why this is a switch.
   static @Nullable Subcommand create(String name) {
-    // With the type Subcommand, the verifier of the JVM would load the class of each case.
-    Object command =
+    // If all cases were of the class Subcommand, the verifier of the JVM would load each of them.
+    // So the default is another object, and not null.
+    Object found =
         switch (name) {
           case "node" -> new NodeCommand();
           case "etcd" -> new EtcdCommand();
@@ -116,9 +117,9 @@ final class Subcommands {
           // For the launcher and for installations, so in no group.
           case "train-cache" -> new TrainCacheCommand();
           case "man-pages" -> new ManPagesCommand();
-          default -> null;
+          default -> new Object();
         };
-    return (Subcommand) command;
+    return found instanceof Subcommand command ? command : null;
   }
 
   /// The model of a command that is known to be in the table.
