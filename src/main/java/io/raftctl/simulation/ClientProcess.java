@@ -152,7 +152,8 @@ final class ClientProcess {
             () ->
                 run.services.answer(
                     bytes,
-                    services -> request.apply(services, caller),
+                    caller,
+                    request,
                     answer -> back.accept(() -> done.accept(answer)),
                     no -> back.accept(() -> failed.accept(new Failure(no.problem(), true)))));
       }

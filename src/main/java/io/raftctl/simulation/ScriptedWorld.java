@@ -171,11 +171,12 @@ public final class ScriptedWorld {
     workload.stop();
     FinalAgreement agreement = new FinalAgreement(cluster);
     if (agreement.await()) {
-      if (cluster.config().links().areLong()) {
-        agreement.requireStable();
-      }
       if (leader().isPresent()) {
         workload.store().checkAtEnd(this::pass);
+      }
+      // The time limit of its reads assumes that they do not wait for those of other clients.
+      if (cluster.config().links().areLong()) {
+        agreement.requireStable();
       }
     }
     workload.checkAtEnd();

@@ -70,7 +70,8 @@ final class SimulatedLeaderLink implements LeaderLink {
         () ->
             leader.services.answer(
                 REQUEST_BYTES,
-                services -> request.apply(services.store(), caller),
+                caller,
+                (services, passedOn) -> request.apply(services.store(), passedOn),
                 result -> back.accept(() -> answer.complete(result)),
                 problem -> back.accept(() -> answer.completeExceptionally(problem)));
     world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);

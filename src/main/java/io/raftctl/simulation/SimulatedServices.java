@@ -13,6 +13,7 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.Retention;
@@ -27,8 +28,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The production service layer of a node, from a start to the next crash, with a simulated clock
@@ -90,9 +92,14 @@ final class SimulatedServices implements Background {
     return Objects.requireNonNull(store, "an external program has no store");
   }
 
+  /// The account of a new connection.
+  Budget.Account newAccount() {
+    return budget.newAccount();
+  }
+
   /// Takes the memory of a stream; null if there is none.
-  Budget.@Nullable Hold tryOpenStream(long bytes) {
-    Budget.Hold hold = budget.newAccount().tryTake(Share.STREAMS, bytes);
+  Budget.@Nullable Hold tryOpenStream(Budget.Account account, long bytes) {
+    Budget.Hold hold = account.tryTake(Share.STREAMS, bytes);
     node.world().coverage().reach(Mark.BUDGET_USED_UP, hold == null ? 1 : 0);
     return hold;
   }
@@ -100,16 +107,19 @@ final class SimulatedServices implements Background {
   /// Runs a request as soon as the budget has its bytes. Neither callback is called after a crash.
   <A> void answer(
       long bytes,
-      Function<SimulatedServices, CompletableFuture<A>> request,
+      Caller caller,
+      BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request,
       Consumer<A> done,
       Consumer<RequestException> failed) {
+    RequestMemory memory = new RequestMemory(newAccount());
     Consumer<Budget.Hold> start =
         hold -> {
           budgetUse.taken(Share.REQUESTS, bytes);
-          CompletableFuture<A> answer = start(request);
+          CompletableFuture<A> answer = start(() -> request.apply(this, caller.withMemory(memory)));
           Runnable end =
               () -> {
                 budgetUse.returned(Share.REQUESTS, bytes);
+                memory.close();
                 hold.close();
                 if (answer.isCompletedExceptionally()) {
                   failed.accept(problem(answer.exceptionNow()));
@@ -121,7 +131,7 @@ final class SimulatedServices implements Background {
           var _ = answer.whenComplete((_, _) -> run.plan(0, end));
         };
     Budget.Hold hold =
-        budget.newAccount().take(Share.REQUESTS, bytes, it -> run.plan(0, () -> start.accept(it)));
+        memory.account().take(Share.REQUESTS, bytes, it -> run.plan(0, () -> start.accept(it)));
     if (hold.isGranted()) {
       start.accept(hold);
     } else {
@@ -129,10 +139,9 @@ final class SimulatedServices implements Background {
     }
   }
 
-  private <A> CompletableFuture<A> start(
-      Function<SimulatedServices, CompletableFuture<A>> request) {
+  private static <A> CompletableFuture<A> start(Supplier<CompletableFuture<A>> request) {
     try {
-      return request.apply(this);
+      return request.get();
     } catch (RequestException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }

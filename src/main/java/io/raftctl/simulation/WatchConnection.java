@@ -8,6 +8,7 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.WatchOptions;
 import io.raftctl.service.store.WatchReply;
@@ -63,13 +64,16 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   }
 
   private void open(SimulatedServices services, WatchRequest.Create create) {
-    memory = services.tryOpenStream(STREAM_BYTES);
+    Budget.Account account = services.newAccount();
+    memory = services.tryOpenStream(account, STREAM_BYTES);
     if (memory == null) {
       end(new RequestException(ErrorCode.UNAVAILABLE, "no memory for a stream", ""));
       return;
     }
     services.budgetUse.taken(Share.STREAMS, STREAM_BYTES);
-    Caller caller = SimulatedServices.caller(Entrance.HTTP, client.timeout);
+    Caller caller =
+        SimulatedServices.caller(Entrance.HTTP, client.timeout)
+            .withMemory(new RequestMemory(account));
     RequestStream<WatchRequest> opened = services.store().watches().open(caller, this);
     stream = opened;
     opened.onRequest(create);
