@@ -88,9 +88,11 @@ final class SimulatedFeed {
     return connections;
   }
 
-  /// Begins or continues at the node that has come furthest.
+  /// Begins or continues at the node that has come furthest, as raftctl does. While there are
+  /// faults, it is any node half of the time, so that nodes which are behind have watches too.
   void connect() {
-    SimulatedNode node = process.furthest(failover.avoided());
+    boolean isAny = !clients.stopped() && process.random.nextBoolean();
+    SimulatedNode node = isAny ? process.anyNode() : process.furthest(failover.avoided());
     Problem end = node == null ? null : failover.chose(node.address());
     if (node == null) {
       fail(null, SILENT);
