@@ -70,7 +70,7 @@ complete -c raftctl -n '__raftctl_runs node' -l snapshot-bytes -x -d 'Minimum si
 complete -c raftctl -n '__raftctl_runs node' -l exec -x -d 'State machine program, run by sh -c (default: the built-in store).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of the program: lines or jsonl (default: lines).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-timeout -x -d 'Skip a command if the program takes longer; 0s: never (default: 1m).'
-complete -c raftctl -n '__raftctl_runs node' -l tls-mode -x -a 'accept prefer require' -d 'accept, prefer or require; see docs/operate/security.md (default: require).'
+complete -c raftctl -n '__raftctl_runs node' -l tls-mode -x -a 'accept prefer require' -d 'accept, prefer or require (default); see docs/operate/security.md.'
 complete -c raftctl -n '__raftctl_runs node' -l tls-min-version -x -a 'TLS1.2 TLS1.3' -d 'Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).'
 complete -c raftctl -n '__raftctl_runs node' -l insecure -d 'Do not warn if the node listens to other hosts without TLS.'
 complete -c raftctl -n '__raftctl_runs node' -l ready-file -r -F -d 'File to write once the node accepts requests.'

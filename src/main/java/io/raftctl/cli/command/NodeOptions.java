@@ -100,7 +100,7 @@ final class NodeOptions {
           "--tls-mode",
           "MODE",
           List.of("accept", "prefer", "require"),
-          "accept, prefer or require; see docs/operate/security.md (default: require).");
+          "accept, prefer or require (default); see docs/operate/security.md.");
   private final OptionSpec tlsMinVersion =
       syntax.option(
           "--tls-min-version",
