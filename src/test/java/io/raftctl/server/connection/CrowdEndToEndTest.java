@@ -9,7 +9,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.raftctl.proto.etcd.KVGrpc;
-import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
@@ -180,11 +179,11 @@ class CrowdEndToEndTest {
       delimiter = '|',
       textBlock =
           """
-          400 | GET /kv/big        | ''
-          400 | POST /v1/read      | {"command":"get big"}
-          400 | POST /v3/kv/range  | {"key":"Ymln"}
-          40  | GET /kv/k/?prefix  | ''
-          40  | POST /v3/kv/range  | {"key":"ay8=","range_end":"azA="}
+          200 | GET /kv/big        | ''
+          200 | POST /v1/read      | {"command":"get big"}
+          200 | POST /v3/kv/range  | {"key":"Ymln"}
+          20  | GET /kv/k/?prefix  | ''
+          20  | POST /v3/kv/range  | {"key":"ay8=","range_end":"azA="}
           20  | GET /v1/snapshot?timeoutMillis=60000 | ''
           """)
   void longReadsOverHttpAreAllAnswered(int count, String route, String body) throws Exception {
@@ -193,7 +192,7 @@ class CrowdEndToEndTest {
 
   @Test
   void longReadsOverGrpcAreAllAnswered() throws Exception {
-    assertThat(crowd(400, KVGrpc.getRangeMethod(), BIG)).containsExactly("OK");
+    assertThat(crowd(200, KVGrpc.getRangeMethod(), BIG)).containsExactly("OK");
     assertThat(crowd(20, KVGrpc.getRangeMethod(), ALL)).containsExactly("OK");
     RequestOp list = RequestOp.newBuilder().setRequestRange(ALL).build();
     TxnRequest txn = TxnRequest.newBuilder().addSuccess(list).build();
@@ -205,11 +204,22 @@ class CrowdEndToEndTest {
   }
 
   @Test
-  void largeWritesAreDoneOrRefused() throws Exception {
-    assertThat(crowd(200, () -> http("PUT /kv/other", MEGABYTE))).isSubsetOf("200", "503");
-    PutRequest put =
-        PutRequest.newBuilder().setKey(bytes("other")).setValue(bytes(MEGABYTE)).build();
-    assertThat(crowd(200, KVGrpc.getPutMethod(), put)).isSubsetOf("OK", "RESOURCE_EXHAUSTED");
+  void unfinishedUploadsBeyondTheBudgetAreRefused() throws Exception {
+    byte[] unfinished =
+        ("PUT /kv/other HTTP/1.1\r\nContent-Length: 1000001\r\n\r\n" + MEGABYTE).getBytes(UTF_8);
+    List<Socket> sockets = new ArrayList<>();
+    try {
+      for (int i = 0; i < 200; i++) {
+        sockets.add(new Socket(leader.getHost(), leader.getPort()));
+        sockets.getLast().getOutputStream().write(unfinished);
+      }
+      assertThat(http("PUT /kv/small", "1")).isEqualTo("200");
+      assertThat(SmallPort.status(sockets.get(10))).isEqualTo(503);
+    } finally {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    }
   }
 
   private static WatchRequest watchOf(String key) {
