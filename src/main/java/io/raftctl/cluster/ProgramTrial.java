@@ -3,7 +3,7 @@ package io.raftctl.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.process.Caller;
+import io.raftctl.process.InheritedState;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -27,7 +27,7 @@ final class ProgramTrial {
   static void require(String command, Path directory) throws ClusterException {
     try {
       Process shell =
-          Caller.CURRENT
+          InheritedState.CURRENT
               .applyTo(new ProcessBuilder("/bin/sh", "-c", command), Map.of())
               .directory(directory.toFile())
               .redirectInput(Redirect.from(new File("/dev/null")))

@@ -9,7 +9,7 @@
 /// the package `explanation`.
 ///
 /// Of raftctl, this package imports only `events` and `linearizability`. The package `explanation`
-/// also imports `observation` and the ids of `raft`.
+/// also imports `api` and the ids of `raft`.
 @NullMarked
 package io.raftctl.page;
 

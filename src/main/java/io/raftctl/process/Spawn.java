@@ -32,7 +32,7 @@ final class Spawn implements AutoCloseable {
 
   private static final String DESCRIPTORS = "/proc/self/fd/";
 
-  private final Caller caller = Caller.CURRENT;
+  private final InheritedState caller = InheritedState.CURRENT;
   private final UserProgram program;
   private final Libc libc = new Libc();
   private final long actions = libc.structure().address();

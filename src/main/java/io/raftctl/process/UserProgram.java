@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A program of the user, which inherits the state of the [Caller].
+/// A program of the user, which inherits the state of the [InheritedState].
 ///
 /// [ProcessBuilder] cannot pass on open files, signals, or bytes that are not text. So it serves
 /// only on systems other than Linux, where a program gets just the caller's variables.
@@ -30,7 +30,7 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
   /// A node needs more open files than most callers allow, so Java raises its limit. The script
   /// gets the caller's limit back. For other programs, the launcher tells Java to keep the limit.
   public static UserProgram ofScript(String script, Map<String, String> variables) {
-    String limit = Caller.CURRENT.openFilesMax();
+    String limit = InheritedState.CURRENT.openFilesMax();
     String reset = limit.isEmpty() ? "" : "ulimit -S -n " + limit + " 2>/dev/null; ";
     return new UserProgram(List.of("sh", "-c", reset + script), variables, Path.of(""));
   }
@@ -67,7 +67,7 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
 
   private ProcessBuilder builder() {
     File folder = directory.toAbsolutePath().toFile();
-    return Caller.CURRENT.applyTo(new ProcessBuilder(words).directory(folder), variables);
+    return InheritedState.CURRENT.applyTo(new ProcessBuilder(words).directory(folder), variables);
   }
 
   private static Process start(ProcessBuilder builder) throws IOException {

@@ -1,11 +1,11 @@
 /// Starts the user's programs as if the caller of raftctl had started them.
 ///
 /// ```
-///   launcher --records--> Caller --> UserProgram --posix_spawn--> SpawnedProcess
+///   launcher --records--> InheritedState --> UserProgram --posix_spawn--> SpawnedProcess
 /// ```
 ///
 /// The shell of the launcher and Java both change much of what a process inherits: variables,
-/// signals and open files. [io.raftctl.process.Caller] knows the original state, and
+/// signals and open files. [io.raftctl.process.InheritedState] knows the original state, and
 /// [io.raftctl.process.UserProgram] gives it to a program. Read these two first.
 ///
 /// The package imports no other package of raftctl.

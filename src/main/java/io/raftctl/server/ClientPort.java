@@ -12,9 +12,9 @@ import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
-import io.raftctl.transport.grpc.Caller;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
+import io.raftctl.transport.grpc.ShownCertificate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +71,7 @@ final class ClientPort implements AutoCloseable {
             .keepAliveTimeout(10, TimeUnit.SECONDS)
             .permitKeepAliveTime(5, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .intercept(new Caller())
+            .intercept(new ShownCertificate())
             .addServices(offered.stream().map(GuardedService::of).toList())
             .build()
             .start();

@@ -3,7 +3,7 @@ package io.raftctl.server;
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import java.util.function.Consumer;
 
 /// Detects that the address of this node in `--peers` is out of date, and tells the other nodes the

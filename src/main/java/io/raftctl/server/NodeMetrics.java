@@ -7,7 +7,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.transport.MessageCounts;

@@ -10,7 +10,7 @@ import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.service.ReservedIds;
+import io.raftctl.service.admin.ReservedIds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.raftctl.server;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
 import java.util.concurrent.CountDownLatch;

@@ -8,7 +8,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import java.util.List;
 
 /// The routes for tools and probes on the operators' port. Most answer with one line of text.

@@ -1,16 +1,15 @@
 /// A whole node: its ports, and the parts behind them.
 ///
 /// ```
-///                        +--> ClientPort --> server.http   JSON over HTTP/1.1 --+
-/// NodeServer.start() ----+              \--> server.grpc   gRPC ----------------+--> server.served
-///    |                   +--> HttpPort       curl, metrics ---------------------+     |
-///    |                                                                                v
-///    +--> GrpcTransport <----------------------------------------------------------- node
+/// NodeServer -> NodePorts -> ClientPort -+-> server.http  RouteTable ---+
+///     |                   -> HttpPort    +-> server.grpc  RpcMethod ----+--> service --> node
+///     |                                      server.etcd: both kinds                      ^
+///     +-> GrpcTransport <-----------------------------------------------------------------+
 /// ```
 ///
-/// Read [NodeServer] first, which explains the order of a start, then [NodeSettings]. The package
-/// `service` contains everything that a protocol needs to know about the node. With the built-in
-/// store, each `ClientPort` also serves clients of etcd; see the package `server.etcd`.
+/// Read [NodeServer] first, which explains the order of a start, then [NodeServices], which builds
+/// the service layer, and [RouteTable]. `server.connection` lets the connections of all ports draw
+/// on the node's budget.
 @NullMarked
 package io.raftctl.server;
 

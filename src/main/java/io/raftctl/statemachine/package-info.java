@@ -5,8 +5,8 @@
 /// request of a session at most once. `exec` runs a separate program as the state machine, and
 /// `token` has the access tokens.
 ///
-/// Only `session` imports another layer, `request`. All but `exec` are deterministic: they depend
-/// on no clock, thread, locale or hash order.
+/// Only `session` imports another layer, `api`. All but `exec` are deterministic: they depend on no
+/// clock, thread, locale or hash order.
 @NullMarked
 package io.raftctl.statemachine;
 

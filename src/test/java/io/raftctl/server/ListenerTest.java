@@ -18,7 +18,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
-import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;

@@ -2,7 +2,7 @@ package io.raftctl.cli.command;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.raftctl.process.Caller;
+import io.raftctl.process.InheritedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ final class CommandMark {
 
   /// The variables of a command, with the mark. The marks of outer commands stay.
   Map<String, String> addedTo(Map<String, String> variables) {
-    String outer = Caller.CURRENT.variable(VARIABLE);
+    String outer = InheritedState.CURRENT.variable(VARIABLE);
     Map<String, String> marked = new TreeMap<>(variables);
     marked.put(VARIABLE, outer.isEmpty() ? mark : outer + "," + mark);
     return marked;

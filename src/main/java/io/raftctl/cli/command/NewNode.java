@@ -4,7 +4,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
-import io.raftctl.service.ReservedIds;
+import io.raftctl.service.admin.ReservedIds;
 
 /// The names that the command line may give to a new node and to a new cluster.
 public final class NewNode {

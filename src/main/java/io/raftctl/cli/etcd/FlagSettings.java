@@ -8,7 +8,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
 import java.nio.file.Path;

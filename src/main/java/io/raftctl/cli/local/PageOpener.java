@@ -1,7 +1,7 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.process.Caller;
+import io.raftctl.process.InheritedState;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -62,7 +62,7 @@ record PageOpener(Map<String, String> env) {
               .redirectInput(Redirect.from(new File("/dev/null")))
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.DISCARD);
-      Process browser = Caller.CURRENT.applyTo(builder, Map.of()).start();
+      Process browser = InheritedState.CURRENT.applyTo(builder, Map.of()).start();
       return !browser.waitFor(FAILURE_SECONDS_MAX, TimeUnit.SECONDS) || browser.exitValue() == 0;
     } catch (IOException e) {
       return false;

@@ -21,8 +21,8 @@ import io.raftctl.service.budget.Budget.Account;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
-import io.raftctl.transport.grpc.Caller;
 import io.raftctl.transport.grpc.Channels;
+import io.raftctl.transport.grpc.ShownCertificate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
   /// Without TLS, every client may act as a node.
   private boolean isNode() {
     if (isNode == null) {
-      CertifiedName name = Caller.name(session);
+      CertifiedName name = ShownCertificate.name(session);
       isNode = session == null || (name != null && name.clients().isEmpty());
     }
     return isNode;

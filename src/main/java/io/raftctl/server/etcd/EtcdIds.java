@@ -4,7 +4,7 @@ import io.raftctl.node.Node;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallHeaders;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 
 /// The numbers that stand for names in etcd's protocol, and the headers of this node's replies.
 /// Clients compare the ids in the headers to see which node they are connected to.

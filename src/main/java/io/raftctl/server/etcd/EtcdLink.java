@@ -21,7 +21,7 @@ import io.raftctl.server.grpc.PeerChannels;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.LeaseService;
 import io.raftctl.store.keyspace.Request;

@@ -1,7 +1,7 @@
 package io.raftctl.server.etcd;
 
 import io.raftctl.api.Address;
-import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
+import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -53,7 +54,7 @@ public final class CallHeaders {
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress peer
             && peer.getAddress().isLoopbackAddress();
     return new Credentials(
-        io.raftctl.transport.grpc.Caller.name(session),
+        ShownCertificate.name(session),
         Credentials.token(headers.get(AUTHORIZATION)),
         session != null || isLocal);
   }

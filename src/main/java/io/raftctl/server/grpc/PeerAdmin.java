@@ -21,9 +21,9 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerChannels.NoAnswerException;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.Peers;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -36,8 +36,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests of operators to other nodes over gRPC ([AdminMethods]). Dropped packets affect
-/// these requests ([io.raftctl.service.FaultControl]). Calls wait, so they need threads of their
-/// own.
+/// these requests ([io.raftctl.service.admin.FaultControl]). Calls wait, so they need threads of
+/// their own.
 public final class PeerAdmin implements Peers, AutoCloseable {
   /// The first request to a node takes three round trips. This is enough for 400 ms each, and some
   /// reserve.

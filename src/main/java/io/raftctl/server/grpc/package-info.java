@@ -1,9 +1,12 @@
-/// The gRPC services of a node, except the one for its peers and those of etcd.
+/// Translates calls of gRPC to requests of the service layer, and sends requests to other nodes.
+/// The messages are in `proto/`.
 ///
-/// [SubmitStream] is the hot path: commands and their outcomes on one stream. [AdminService] is for
-/// operators, [LegacyService] for clients of raftctl's predecessor, a project in Go. The contracts
-/// are in `proto/`; the services only translate between them and the node. [ReadableRequests]
-/// refuses unreadable messages before they reach a service.
+/// ```
+/// GrpcEntrance -> RpcMethod -> CommandMethods, SubmitStream, AdminMethods, and those of server.etcd
+/// PeerAdmin    -> PeerChannels -> the AdminMethods of another node
+/// ```
+///
+/// Read [RpcMethod] first, then [GrpcEntrance].
 @NullMarked
 package io.raftctl.server.grpc;
 

@@ -15,7 +15,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
+import io.raftctl.service.admin.ServedNode;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.raftctl.service.Credentials;
-import io.raftctl.transport.grpc.Caller;
+import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +36,7 @@ final class RequestClient {
             && peer.getAddress().isLoopbackAddress();
     String token = Credentials.token(headers.get(HttpHeaderNames.AUTHORIZATION));
     return new Credentials(
-        Caller.name(session),
+        ShownCertificate.name(session),
         token == null ? cookie(headers) : token,
         token == null,
         session != null || isLocal);

@@ -9,7 +9,7 @@
 /// ```
 ///
 /// Read [PortSniffer] first, then [HttpConnection]. They handle bytes, limits and deadlines;
-/// [HttpRoutes] has the routes of the client port.
+/// [Router] finds the [Route] of a request in the table of its port.
 @NullMarked
 package io.raftctl.server.http;
 

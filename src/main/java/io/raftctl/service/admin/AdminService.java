@@ -13,7 +13,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
 import io.raftctl.transport.Link;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,7 +6,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ReservedIds;
 import io.raftctl.transport.MemberAddresses;
 import java.util.Map;
 import java.util.SortedMap;

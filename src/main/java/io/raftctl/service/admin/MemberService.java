@@ -13,7 +13,6 @@ import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.Reply;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,7 +14,6 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.ServedNode;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;

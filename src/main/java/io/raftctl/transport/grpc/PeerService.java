@@ -101,7 +101,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
   /// One stream from one peer, on the thread that serves its connection.
   private final class Inbound implements StreamObserver<PeerBatch> {
     private final StreamObserver<Arrived> answers;
-    private final @Nullable CertifiedName caller = Caller.current();
+    private final @Nullable CertifiedName caller = ShownCertificate.current();
     private @Nullable Address address;
     private long incarnation = NodeIncarnation.UNKNOWN;
     private int formats = FormatVersion.FIRST;

@@ -15,7 +15,7 @@ import io.raftctl.proto.etcd.KVGrpc.KVBlockingStub;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.raftctl.proto.etcd.PutRequest;
-import io.raftctl.service.MemberAttributes;
+import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.testing.Await;
 import java.net.URI;

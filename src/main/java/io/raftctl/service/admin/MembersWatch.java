@@ -1,4 +1,4 @@
-package io.raftctl.service;
+package io.raftctl.service.admin;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -1,4 +1,4 @@
-package io.raftctl.service;
+package io.raftctl.service.admin;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
@@ -7,6 +7,7 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.MessageCounts;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// @param blockedSignals in the same form
 /// @param openFilesMax the soft limit, as `ulimit` takes it; empty if it is unknown
 /// @param descriptors the open files
-public record Caller(
+public record InheritedState(
     List<String> environment,
     long ignoredSignals,
     long blockedSignals,
@@ -31,10 +31,10 @@ public record Caller(
   private static final String VARIABLE = "RAFTCTL_CALLER_";
 
   /// The caller of this process.
-  public static final Caller CURRENT =
+  public static final InheritedState CURRENT =
       of(System.getenv(), System.getProperty("raftctl.descriptors", "0 1 2"));
 
-  private static Caller of(Map<String, String> variables, String descriptors) {
+  private static InheritedState of(Map<String, String> variables, String descriptors) {
     StringBuilder recorded = new StringBuilder();
     for (int part = 1; variables.containsKey(VARIABLE + part); part++) {
       recorded.append(variables.get(VARIABLE + part));
@@ -45,7 +45,7 @@ public record Caller(
       variables.forEach((name, value) -> strings.add(name + "=" + value));
     }
     String state = strings.getFirst();
-    return new Caller(
+    return new InheritedState(
         List.copyOf(strings.subList(1, strings.size())),
         Long.parseUnsignedLong("0" + field("SigIgn:", state), 16),
         Long.parseUnsignedLong("0" + field("SigBlk:", state), 16),

@@ -1,4 +1,4 @@
-package io.raftctl.service;
+package io.raftctl.service.admin;
 
 import java.util.List;
 

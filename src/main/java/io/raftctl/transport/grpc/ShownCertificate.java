@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Gives services the names in the certificate that the caller has shown.
-public final class Caller implements ServerInterceptor {
+public final class ShownCertificate implements ServerInterceptor {
   private static final Context.Key<CertifiedName> NAME = Context.key("caller");
 
   /// The names in the certificate of the current call; null if it has shown none.

@@ -1,4 +1,4 @@
-package io.raftctl.service;
+package io.raftctl.service.admin;
 
 import io.raftctl.raft.NodeId;
 import java.util.List;

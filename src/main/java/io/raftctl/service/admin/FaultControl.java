@@ -1,8 +1,9 @@
-package io.raftctl.service;
+package io.raftctl.service.admin;
 
 import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.service.packets.PacketFilterException;
