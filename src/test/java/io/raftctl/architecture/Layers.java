@@ -26,7 +26,6 @@ final class Layers {
     DIRECT.put("statemachine.session", List.of("statemachine", "api"));
     DIRECT.put("store", List.of("statemachine"));
     DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
-    DIRECT.put("junit", List.of());
     DIRECT.put(
         "node", List.of("storage", "transport", "statemachine", "statemachine.session", "store"));
     DIRECT.put("service", List.of("node", "statemachine.exec"));

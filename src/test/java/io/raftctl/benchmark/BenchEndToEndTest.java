@@ -25,6 +25,7 @@ class BenchEndToEndTest {
   @TempDir private Path folder;
 
   @Test
+  @LongRun
   void temporaryClusterIsMeasuredAndDeleted() throws Exception {
     JsonObject json =
         measure(

@@ -59,6 +59,7 @@ class ExecEndToEndTest {
   }
 
   @Test
+  @LongRun
   void stateSurvivesTheProgramAndTheLeader() throws Exception {
     shell.assertOk("5\n", "submit", "5");
     String leader = shell.awaitLeader();
@@ -120,6 +121,7 @@ class ExecEndToEndTest {
   }
 
   @Test
+  @LongRun
   void unsupportedRequestsAreRefused() throws Exception {
     ProcessRun read = shell.run("get", "x");
     read.assertExit(2);

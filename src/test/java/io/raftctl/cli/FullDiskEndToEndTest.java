@@ -102,6 +102,7 @@ class FullDiskEndToEndTest {
   }
 
   @Test
+  @LongRun
   void leaderHandsOverWithoutRefusingOrLosingAWrite() throws Exception {
     List<String> addresses = FreePorts.addresses(3);
     shell = new NodeProcesses(folder, addresses);

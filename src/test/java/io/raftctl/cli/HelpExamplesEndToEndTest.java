@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Launcher;
-import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -27,8 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs the examples of the help texts in a shell: in a long run all of them, otherwise the first
-/// one of each command.
+/// Runs the examples of the help texts in a shell.
 ///
 /// Examples that need no running cluster ([#standsAlone]) run in a separate folder and thread, one
 /// after the other. All others use the same cluster, and run in the order of the help. Three things
@@ -36,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// of commands that run until they are stopped ([#ended]).
 @Timeout(300)
 @EndToEnd
+@LongRun
 class HelpExamplesEndToEndTest {
   private static final Duration ONE_MAX = Duration.ofSeconds(100);
 
@@ -96,8 +96,7 @@ class HelpExamplesEndToEndTest {
   }
 
   static Stream<String> examples() {
-    int each = LongRuns.include(HelpExamplesEndToEndTest.class) ? 100 : 1;
-    return Subcommands.names().stream().flatMap(it -> examples(it).limit(each)).distinct();
+    return Subcommands.names().stream().flatMap(it -> examples(it)).distinct();
   }
 
   /// All that the help of a command prints behind `Example:` or `Examples:`, up to its end. A line

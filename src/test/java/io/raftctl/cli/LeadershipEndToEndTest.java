@@ -43,6 +43,7 @@ class LeadershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void stoppedLeaderHandsOver() throws Exception {
     shell.assertOk("OK\n", "put", "k", "v");
     nodes.getFirst().destroy();
@@ -75,6 +76,7 @@ class LeadershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void unknownNodeIsRefused() throws Exception {
     shell.run("leader", "transfer", "9").assertExit(2);
     shell.run("leader", "transfer", "all").assertExit(2);
@@ -83,6 +85,7 @@ class LeadershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void followerReadsNeedALeader() throws Exception {
     shell.assertOk("OK\n", "put", "k", "v");
     shell.assertOk("v\n", "get", "k", "-e", addresses.get(1));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -90,6 +91,7 @@ class NodeEndToEndTest {
 
   /// `simulate` formats numbers by the default locale, which the program sets at its start.
   @Test
+  @LongRun
   void numbersDoNotFollowTheLocale() throws Exception {
     for (String locale : List.of("de -Duser.country=DE", "ar -Duser.country=EG")) {
       ProcessRun run =
@@ -107,6 +109,7 @@ class NodeEndToEndTest {
   /// Cron and containers mostly have no locale, and `ssh` may bring one that is not installed.
   @ParameterizedTest
   @ValueSource(strings = {"C", "xx_XX.UTF-8"})
+  @LongRun
   void argumentIsUnchangedInAnyLocale(String locale) throws Exception {
     startNode();
     String umlaut = "\"$(printf '\\303\\274')\"";
@@ -118,6 +121,7 @@ class NodeEndToEndTest {
   }
 
   @Test
+  @LongRun
   void closedPipeIsNoError() throws Exception {
     startNode();
     String pipe = "seq 500 | sed s/^/incr\\ n\\ / | $RAFTCTL submit - | head -1";
@@ -128,6 +132,7 @@ class NodeEndToEndTest {
 
   /// `head` closes the pipe, so the replies do not show that commands are missing.
   @Test
+  @LongRun
   void unsubmittedLinesAreAnErrorEvenIfTheOutputIsClosed() throws Exception {
     startNode();
     String submit = "seq 1000000 | sed 's/.*/incr n/' | $RAFTCTL submit -";
@@ -163,6 +168,7 @@ class NodeEndToEndTest {
   }
 
   @Test
+  @LongRun
   void unusablePortOrDirectoryIsReported() throws Exception {
     startNode();
     List<Order> others =

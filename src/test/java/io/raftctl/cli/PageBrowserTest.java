@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.io.InputStream;
@@ -75,6 +76,7 @@ class PageBrowserTest {
   }
 
   @Test
+  @LongRun
   void textOfScriptsAndClientsStaysText() throws IOException {
     Files.writeString(
         folder.resolve("markup.raft"),
@@ -91,6 +93,7 @@ class PageBrowserTest {
   }
 
   @Test
+  @LongRun
   void pageWithoutEventsSaysWhatToDo() throws IOException {
     Files.writeString(folder.resolve("empty.raft"), "");
     run(ExitCode.DONE, "scenario", "run", "empty.raft", "--page", "page.html");
@@ -103,6 +106,7 @@ class PageBrowserTest {
 
   /// The script of a page is at its end, so it does not run.
   @Test
+  @LongRun
   void incompletePageSaysSoAndHasNoButtons() throws IOException {
     run(ExitCode.DONE, "scenario", "run", "stale-leader", "--page", "page.html");
     String page = Files.readString(folder.resolve("page.html"));
@@ -123,6 +127,7 @@ class PageBrowserTest {
   }
 
   @Test
+  @LongRun
   void sevenNodesHaveRoomOnAPhone() {
     run(ExitCode.DONE, "simulate", "--seed", "11", "--nodes", "7", "--page", "page.html");
     try (Browser browser = Browser.start()) {
@@ -143,6 +148,7 @@ class PageBrowserTest {
   }
 
   @Test
+  @LongRun
   void disconnectedNodesDoNotHideTheReasons() throws IOException {
     Files.writeString(folder.resolve("down.raft"), "wait leader\nkill 2\nkill 3\nsleep 1s\n");
     run(ExitCode.DONE, "scenario", "run", "down.raft", "--page", "page.html");
@@ -165,6 +171,7 @@ class PageBrowserTest {
   }
 
   @Test
+  @LongRun
   void counterexampleIsReadByKeys() throws IOException {
     Files.writeString(
         folder.resolve("history.jsonl"),
@@ -194,6 +201,7 @@ class PageBrowserTest {
 
   /// With a fixed scale, a few operations would fill only a corner of a large screen.
   @Test
+  @LongRun
   void smallHistoryFillsTheWidth() throws IOException {
     Files.writeString(
         folder.resolve("history.jsonl"),

@@ -83,6 +83,7 @@ class RepairEndToEndTest {
   /// `log verify` requests all entries from the running node, which finds the damage when it reads
   /// the entry.
   @Test
+  @LongRun
   void damageIsRepairedWhenItIsRead() throws Exception {
     int follower = follower();
     String address = addresses.get(follower - 1);
@@ -138,6 +139,7 @@ class RepairEndToEndTest {
   }
 
   @Test
+  @LongRun
   void nodeRejoinsAfterLosingItsVote() throws Exception {
     int follower = follower();
     kill(follower);

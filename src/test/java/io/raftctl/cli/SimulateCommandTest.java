@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs `raftctl simulate` and checks its output.
+@CpuBound
 class SimulateCommandTest {
   private final Shell shell = new Shell(Map.of());
 
@@ -45,6 +48,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void noSeedBeginsAfterTheTime() {
     JsonObject short1 = shell.run("simulate", "--time", "1ms", "-o", "json").json();
     assertThat(short1.getLong("seed")).isEqualTo(1);
@@ -58,6 +62,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void nodesSetsTheClusterSize() {
     String drawn = trace("--seed", "7");
     String three = trace("--seed", "7", "--nodes", "3");
@@ -104,6 +109,7 @@ class SimulateCommandTest {
   }
 
   @Test
+  @LongRun
   void traceHasOneEventPerLine(@TempDir Path folder) throws IOException {
     Shell there = new Shell(InputStream.nullInputStream(), Map.of(), folder);
     Run run =

@@ -9,6 +9,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.time.Duration;
 import java.util.List;
@@ -67,6 +68,7 @@ class FarClusterTest {
 
   /// A large value may need longer than the first try on a slow link, in either direction.
   @Test
+  @LongRun
   void laterTriesHaveMoreTime() throws Exception {
     try (ScriptedNode leader =
         ScriptedNode.leader(
@@ -81,6 +83,7 @@ class FarClusterTest {
 
   /// A second try would need a new connection, which is as slow as the first one.
   @Test
+  @LongRun
   void largeCommandHasMoreTimeForItsFirstTry() throws Exception {
     try (ScriptedNode leader =
         far(
@@ -168,6 +171,7 @@ class FarClusterTest {
   /// With `--slow 20`, the time limit of `status` is 100 s.
   @Test
   @Timeout(30)
+  @LongRun
   void silentNodeDoesNotDelayTheOnlyViewUntilTheTimeLimit() throws Exception {
     try (ScriptedNode near = ScriptedNode.start(_ -> cluster(null, 1));
         ScriptedNode silent = ScriptedNode.start(_ -> new Reply.Silence())) {

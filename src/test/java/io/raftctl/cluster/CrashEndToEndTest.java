@@ -80,6 +80,7 @@ class CrashEndToEndTest {
   }
 
   @Test
+  @LongRun
   void isolatedLeaderAcknowledgesNothing() throws Exception {
     WriteOutcomes cutOff;
     WriteOutcomes connected;

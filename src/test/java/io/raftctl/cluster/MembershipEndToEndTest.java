@@ -108,6 +108,7 @@ class MembershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void changeThatLosesTheQuorumIsRefused() throws Exception {
     int leader = awaitLeader();
     int dead = leader == 3 ? 2 : 3;
@@ -120,6 +121,7 @@ class MembershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void removedNodeEndsWithoutDisturbingTheCluster() throws Exception {
     int removed = awaitLeader() == 3 ? 2 : 3;
     assertOk("member", "remove", String.valueOf(removed));
@@ -140,6 +142,7 @@ class MembershipEndToEndTest {
   /// The node no longer knows how it voted. Entries that it had acknowledged together with one
   /// other node have a single copy now.
   @Test
+  @LongRun
   void memberWithoutItsDirectoryIsRefusedWithAHint() throws Exception {
     int wiped = awaitLeader(); // A leader's incarnation is in the log.
     assertOk("put", "k", "v");
@@ -195,6 +198,7 @@ class MembershipEndToEndTest {
   }
 
   @Test
+  @LongRun
   void joiningNeedsTheRightClusterAndAnId() throws Exception {
     start(4, "--join=" + address(1), "--cluster=other");
     assertThat(ended(4)).isEqualTo(DENIED);

@@ -139,6 +139,7 @@ class PowerLossEndToEndTest {
   }
 
   @Test
+  @LongRun
   void powerLossOfAllNodesLosesNoWrite() throws Exception {
     start();
     int cuts = cuts(1);

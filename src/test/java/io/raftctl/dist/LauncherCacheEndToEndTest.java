@@ -95,6 +95,7 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
 
   /// The training goes on even if the folder in which it began is removed.
   @Test
+  @LongRun
   void firstRunTrainsTheCache() throws Exception {
     Files.createDirectories(
         cache.resolve("raftctl")); // Created with wider permissions than the launcher uses.
@@ -113,6 +114,7 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
 
   /// A user's first cluster may start at the ports of this variable meanwhile.
   @Test
+  @LongRun
   void trainingIgnoresTheUsersPorts() throws Exception {
     ProcessRun run = raftctl("train-cache").with("RAFTCTL_BASE_PORT", "no port").run();
     assertThat(run.exit()).as(run.err()).isZero();

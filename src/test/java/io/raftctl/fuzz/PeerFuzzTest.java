@@ -20,6 +20,7 @@ import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.kit.MemoryDisk;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.testing.LongRun;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.MessageDelay;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 /// committed entry, or a second leader in a term, proves that a node has violated the protocol.
 /// Then the core stops with one of the [#CONTRADICTIONS]. It stops for no other reason.
 @Timeout(86_400)
+@LongRun
 class PeerFuzzTest {
   private static final String CLUSTER = "test";
 

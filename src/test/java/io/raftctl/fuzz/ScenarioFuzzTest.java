@@ -6,6 +6,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.scenario.ScenarioCluster;
 import io.raftctl.script.Interpreter;
 import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.testing.LongRun;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /// Runs random scripts on a simulated cluster. No line causes an internal error, the nodes keep all
 /// invariants, and they agree after the last fault is healed.
 @Timeout(86_400)
+@LongRun
 class ScenarioFuzzTest {
   private static final List<String> WORLDS =
       List.of(

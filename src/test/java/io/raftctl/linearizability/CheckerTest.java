@@ -10,6 +10,8 @@ import io.raftctl.linearizability.Verdict.Linearizable;
 import io.raftctl.linearizability.Verdict.Resource;
 import io.raftctl.linearizability.Verdict.Unknown;
 import io.raftctl.linearizability.model.Models;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Compares verdicts with [BruteForce], and checks histories with known verdicts.
+@CpuBound
 class CheckerTest {
   private static final int SMALL_HISTORIES = LongRuns.count(500, 3_000);
 
@@ -49,6 +52,7 @@ class CheckerTest {
 
   @ParameterizedTest
   @MethodSource("objects")
+  @LongRun
   void verdictsMatchBruteForce(Models object, List<Function> functions) throws Exception {
     SplittableRandom random = new SplittableRandom(1);
     int legal = 0;
@@ -225,6 +229,7 @@ class CheckerTest {
   /// Ten clients add to a queue at the same time. Only later answers show the order.
   @ParameterizedTest
   @CsvSource({"1234, 13001", "1290, 13015"})
+  @LongRun
   void repeatedOrReorderedDequeueIsFoundQuickly(String wrong, long latest) throws Exception {
     List<Operation> history = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {

@@ -145,6 +145,7 @@ class MutantsTest {
 
   /// A mutant without an effect must survive, and a real bug must be caught.
   @Test
+  @LongRun
   void testerCatchesOnlyBugs(@TempDir Path folder) throws Exception {
     MutantTester own = new MutantTester(tester.root(), folder, tester.classPath(), tester.limit());
     List<Check> paper =

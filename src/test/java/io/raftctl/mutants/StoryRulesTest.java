@@ -3,6 +3,7 @@ package io.raftctl.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.scenario.BuiltInScenarios;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +71,7 @@ class StoryRulesTest {
 
   @ParameterizedTest
   @MethodSource("rules")
+  @LongRun
   void storyFailsWithoutItsRule(Rule rule, @TempDir Path folder) throws Exception {
     MutantTester tester = new MutantTester(HERE.root(), folder, HERE.classPath(), HERE.limit());
 

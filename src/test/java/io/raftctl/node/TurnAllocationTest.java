@@ -20,6 +20,7 @@ import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.testing.LongRun;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
@@ -114,6 +115,7 @@ class TurnAllocationTest {
   /// The request still makes one revision.
   @ParameterizedTest
   @MethodSource
+  @LongRun
   void manyKeysAreDeletedOverSeveralTurns(Request deletion) {
     submit(new Request.LeaseGrant(7, 60));
     for (int key = 0; key < KEYS; key++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The requests by which a page cuts and heals links of a running cluster.
 @Slow
+@LongRun
 class ActingBrowserTest {
   /// Makes the page note its requests instead of sending them. `answers` has the answers that are
   /// not empty, by the node or the link of the request. `add` adds a state of a node.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.openqa.selenium.By;
 
 /// The moment that a page shows.
 @Slow
+@LongRun
 class PlayerBrowserTest {
   private static final Duration DRAWING_MAX = Duration.ofSeconds(20);
 

@@ -3,6 +3,7 @@ package io.raftctl.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The places of the nodes and of the logs in windows of any size.
 @Slow
+@LongRun
 class StageBrowserTest {
   /// Draws clusters of 1 to 7 nodes, and returns the pairs of nodes of which one covers the other.
   /// The nodes follow a leader, or all ask for votes, which gives the longest labels, or they are

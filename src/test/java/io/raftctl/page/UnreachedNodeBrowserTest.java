@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A node that cannot be reached may run, so no part of the page calls it down.
 @Slow
+@LongRun
 class UnreachedNodeBrowserTest {
   @Test
   void allPartsOfThePageSayThatItIsNotReached(@TempDir Path folder) throws Exception {

@@ -7,6 +7,8 @@ import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// The simulation does the same to whole nodes. These walks also reach orders of messages that no
 /// transport would produce. They run only the core, so a failure has few possible causes.
+@LongRun
+@CpuBound
 class CoreWalkTest {
   private static final int STEPS = 1000;
   private static final Consistency[] CONSISTENCIES = Consistency.values();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.testing.LongRun;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.TreeMap;
@@ -61,6 +62,7 @@ class RaftDistanceTest {
   /// An election timeout has ten ticks. If it is 300 ms, 14 ticks are 420 ms.
   @ParameterizedTest
   @ValueSource(ints = {2, 6, 10, 14})
+  @LongRun
   void distantLeaderStays(int roundTripTicks) {
     for (int nodes : new int[] {3, 5}) {
       CoreCluster cluster = new CoreCluster(RaftConfig.Features.DEFAULT, nodes);

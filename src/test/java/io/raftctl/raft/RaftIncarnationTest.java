@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.Message.AppendAccepted;
 import io.raftctl.raft.kit.CoreCluster;
+import io.raftctl.testing.LongRun;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -60,6 +61,7 @@ class RaftIncarnationTest {
     /// Messages arrive in random order. The first leader dies at a random moment, and the other
     /// four nodes elect another one.
     @Test
+    @LongRun
     void firstLeaderMayDieAtAnyTime() {
       for (int seed = 1; seed <= 300; seed++) {
         try {

@@ -12,11 +12,13 @@ import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.repair.Damage.Prospect;
+import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import org.junit.jupiter.api.Test;
 
 /// The table of "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018): a cluster
 /// recovers if each entry has an intact copy. Otherwise it stays unavailable and loses nothing.
+@CpuBound
 class RaftRepairTableTest {
   private static final String LOG = "1 1:a 1:b 1:c";
 

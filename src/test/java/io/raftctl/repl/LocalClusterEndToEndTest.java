@@ -89,6 +89,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void scriptStopsAtItsFirstFailure() throws Exception {
     Path script = folder.resolve("a.script");
     Files.writeString(script, "put k 1\n\n# comment\nget missing\nput k 2\n");
@@ -116,6 +117,7 @@ class LocalClusterEndToEndTest {
 
   /// As Windows saves it, the script also begins with a byte-order mark.
   @Test
+  @LongRun
   void scriptMayHaveWindowsLineEnds() throws Exception {
     String lines = "\ufeffput k -- -x\r\nget k\r\nget none\r\nexpect exit 1\r\nrepeat 2 incr n";
     Files.writeString(folder.resolve("windows.txt"), lines);
@@ -129,6 +131,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void isolatedLeaderIsReplacedAndReturns() throws Exception {
     ProcessRun story =
         raftctl.script(
@@ -171,6 +174,7 @@ class LocalClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void killedSupervisorLeavesNoProcess() throws Exception {
     ClusterDescription running;
     try (InteractiveProcess parent = InteractiveProcess.onPipes(raftctl, "local-cluster")) {
@@ -256,6 +260,7 @@ class LocalClusterEndToEndTest {
 
   /// All commands are processes of their own, because TLS is a setting of a whole process.
   @Test
+  @LongRun
   void anotherShellUsesAClusterWithTls() throws Exception {
     ProcessRun start = raftctl.run("local-cluster", "--name=apart", "-n=1", "--tls", "--detach");
     try {

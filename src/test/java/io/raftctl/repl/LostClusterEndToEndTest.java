@@ -89,6 +89,7 @@ class LostClusterEndToEndTest {
   }
 
   @Test
+  @LongRun
   void clusterStopsWithoutItsDirectory() throws Exception {
     remove(raftctl.directory("lost"));
     assertThat(list()).contains("lost", "detached");

@@ -86,6 +86,7 @@ class PromptEndToEndTest {
   }
 
   @Test
+  @LongRun
   void interruptEndsTheCommandOnly() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {
@@ -107,6 +108,7 @@ class PromptEndToEndTest {
 
   /// Terminals mark pasted text, so that a program can tell it from what was typed.
   @Test
+  @LongRun
   void eachPastedLineIsACommandOfItsOwn() throws Exception {
     try (InteractiveProcess person =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1", "--ephemeral")) {

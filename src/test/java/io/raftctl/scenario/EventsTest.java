@@ -10,6 +10,8 @@ import io.raftctl.simulation.Simulation;
 import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunEvents;
 import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The events of a run give the state of each node after each of its turns.
+@CpuBound
 class EventsTest {
   private static final Pattern REPEATED = Pattern.compile("repeat (\\d+) (.*)");
 
@@ -98,6 +101,7 @@ class EventsTest {
   }
 
   @Test
+  @LongRun
   void eventsDoNotChangeTheRun() {
     for (long seed = 1; seed <= LongRuns.count(4, 12); seed++) {
       PlayedSeed played = PlayedSeed.of(seed, RunOptions.NONE);

@@ -13,6 +13,8 @@ import io.raftctl.simulation.fault.NamedFault;
 import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Script;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The run of a seed as a scenario.
+@CpuBound
 class SeedScriptTest {
   private final List<String> reports = new ArrayList<>();
   private final List<ScriptedWorld> stages = new ArrayList<>();
@@ -68,6 +71,7 @@ class SeedScriptTest {
   }
 
   @Test
+  @LongRun
   void scriptOfASeedGivesTheSameRun() {
     for (long seed = 1; seed <= LongRuns.count(4, 25); seed++) {
       assertSame(seed, RunOptions.NONE);
@@ -75,6 +79,7 @@ class SeedScriptTest {
   }
 
   @Test
+  @LongRun
   void scriptOfASeedWithAllFaultsGivesTheSameRun() {
     for (long seed = 1; seed <= LongRuns.count(2, 5); seed++) {
       assertSame(seed, new RunOptions(0, EnumSet.allOf(NamedFault.class)));

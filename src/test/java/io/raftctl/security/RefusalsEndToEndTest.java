@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -73,6 +74,7 @@ class RefusalsEndToEndTest {
   }
 
   @Test
+  @LongRun
   void nodeIsRefusedUntilItsCertificateFits() throws Exception {
     String here = "node 3 at " + CertifiedMachines.address(3) + " ";
     String there = "node 1 at " + CertifiedMachines.address(1) + " ";
@@ -278,6 +280,7 @@ class RefusalsEndToEndTest {
   }
 
   @Test
+  @LongRun
   void otherClientsOfGrpcAreTreatedAlike() {
     AtomicReference<String> answers = new AtomicReference<>("");
     Await.until(

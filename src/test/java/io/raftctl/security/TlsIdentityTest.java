@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun.Order;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
@@ -152,6 +153,7 @@ class TlsIdentityTest {
 
   /// Other tools can make such keys. Java signs with them only if it is told how.
   @Test
+  @LongRun
   void keyForRsaPssIsAccepted() throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSASSA-PSS");
     KeyPair one = generator.generateKeyPair();

@@ -8,6 +8,7 @@ import io.raftctl.api.Address;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ class MachineFaultsTest {
   }
 
   @Test
+  @LongRun
   void syncsAreSlowUntilTheDiskIsHealed() throws Exception {
     start(true);
     assertThat(json("/disk?slowSyncMillis=100").getLong("slowSyncMillis")).isEqualTo(100);
@@ -114,6 +116,7 @@ class MachineFaultsTest {
   }
 
   @Test
+  @LongRun
   void fullDiskRefusesOnlyWritesThatNeedRoom() throws Exception {
     start(true);
     assertThat(json("/disk?full=true").getBoolean("full")).isTrue();

@@ -10,6 +10,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -93,6 +94,7 @@ class MovedHostTest {
   /// While node 3 is down, an operator changes its address back. The log of node 3 still has the
   /// new address, but the leader connects to the old one.
   @Test
+  @LongRun
   void nodeReportsAnAddressThatOnlyItsOwnLogHas() throws Exception {
     for (String id : IDS) {
       peers.put(new NodeId(id), new Address("127.0.0.1", FreePorts.choose()));
@@ -131,6 +133,7 @@ class MovedHostTest {
   /// The others connect to node 3, and refuse its certificate. Node 2 starts last, at a new
   /// address. By the time it reports its move, node 3 would have reported one too.
   @Test
+  @LongRun
   void nodeWithAMisnamedCertificateHasNotMoved() throws Exception {
     for (String id : IDS) {
       peers.put(new NodeId(id), new Address("127.0.0.1", FreePorts.choose()));

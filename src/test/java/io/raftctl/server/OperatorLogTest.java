@@ -17,6 +17,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
@@ -94,6 +95,7 @@ class OperatorLogTest {
   }
 
   @Test
+  @LongRun
   void actsThroughTheJsonOfEtcdAreLogged() throws Exception {
     TlsIdentity.useInProcess(identity("ann"));
     NodeSettings settings =

@@ -13,6 +13,8 @@ import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.simulation.observers.RunEvents;
 import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The faults that the user chooses occur, and no others.
+@CpuBound
 class NamedFaultsTest {
   private static final int SEEDS = 6;
 
@@ -103,6 +106,7 @@ class NamedFaultsTest {
 
   @ParameterizedTest
   @EnumSource(NamedFault.class)
+  @LongRun
   void onlyChosenFaultsOccur(NamedFault fault) {
     Set<Mark> reached = reached(EnumSet.of(fault));
 

@@ -6,12 +6,15 @@ import io.raftctl.simulation.fault.NamedFault;
 import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Script;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// The recorded script of a run gives the same run again.
+@CpuBound
 class ScriptTest {
   private static void assertSame(long seed, RunOptions choice) {
     Simulation.RecordedRun played =
@@ -33,6 +36,7 @@ class ScriptTest {
   }
 
   @Test
+  @LongRun
   void scriptWithAllFaultsGivesTheSameRun() {
     Set<NamedFault> all = EnumSet.allOf(NamedFault.class);
     for (long seed = 1; seed <= LongRuns.count(3, 10); seed++) {

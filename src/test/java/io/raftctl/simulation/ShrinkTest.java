@@ -9,6 +9,8 @@ import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Action;
 import io.raftctl.simulation.script.Script;
 import io.raftctl.simulation.script.Script.Moment;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Shrinks failed runs of nodes with artificial bugs.
+@CpuBound
 class ShrinkTest {
   private static final long SEEDS = 1000;
 
@@ -147,6 +150,7 @@ class ShrinkTest {
 
   /// A script without a violation stays unchanged.
   @Test
+  @LongRun
   void runThatDoesNotFailAgainIsNotShrunk() {
     SimulationFailure failure = NOTHING_IS_SYNCED.firstFailure();
 

@@ -14,6 +14,8 @@ import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// The production loop and storage in simulated worlds with faults.
+@CpuBound
 class SimulationTest {
   /// With fewer seeds some of the required events would not occur.
   private static final long SEEDS = LongRuns.count(250, 1000);
@@ -73,6 +76,7 @@ class SimulationTest {
   @Timeout(
       value = 10,
       unit = TimeUnit.MINUTES) // It ends hanging runs, and not slow ones on a busy machine.
+  @LongRun
   void manySeedsKeepAllInvariants() {
     List<Run> runs =
         LongStream.rangeClosed(1, SEEDS).parallel().mapToObj(SimulationTest::run).toList();
@@ -217,6 +221,7 @@ class SimulationTest {
 
     /// An emptied data directory has the incarnation of the previous one.
     @Test
+    @LongRun
     void wipedDiskThatStillCounts() {
       InjectedBug trusting =
           new InjectedBug() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.HardState;
 import io.raftctl.simulation.disk.SimulatedDisk;
+import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRuns;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Crashes at every operation of the disk, with many different losses each. [Twin] checks that the
 /// result has all synced data, and no data that were never written.
+@CpuBound
 final class CrashTest {
   private static final int SEEDS = LongRuns.count(4, 16);
   private static final String SEGMENT = "log-00000001";

@@ -9,8 +9,9 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
-import io.raftctl.testing.Slow;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -20,12 +21,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Errors of the operating system. A failed write or sync is final for the process, and the next
 /// process finds all synced data. A failed read is repeated.
-@Slow
+@CpuBound
 final class FailureTest {
   private static final int SEEDS = LongRuns.count(4, 12);
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void anyErrorKeepsSyncedData(CrashTest.Workload workload) {
     long operations = workload.operations();
     for (long operation = 1; operation <= operations; operation++) {

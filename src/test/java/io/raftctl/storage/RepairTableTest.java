@@ -16,6 +16,8 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.repair.Damage.Prospect;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.LongRun;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /// The table of "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018) with the real
 /// log: bytes in its files are changed, and repaired entries are read from them again.
+@LongRun
+@CpuBound
 final class RepairTableTest {
   private static final int NODES = 3;
   private static final int DATA = 40;

@@ -12,6 +12,7 @@ import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.LogStart;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.offline.Verification;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,7 @@ final class RepairTest {
   /// After a failed sync the data exist only in memory, although they look intact.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @LongRun
   void intactEntriesSurviveAFailedRepair(boolean full) {
     long operations = operationsOfARepair(longer(new SplittableRandom(1), full));
     int whole = 0;

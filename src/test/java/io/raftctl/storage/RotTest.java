@@ -10,6 +10,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRuns;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// Damages the disk of a stopped node. A start must find everything that was synced, or refuse with
 /// one line and leave the disk unchanged. It never continues with less, and never fails in another
 /// way. Only the term and the vote may be lost, which is then reported.
+@CpuBound
 final class RotTest {
   private static final int SECTOR = 512;
 

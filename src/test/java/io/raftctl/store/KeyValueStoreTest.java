@@ -15,6 +15,7 @@ import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.testing.LongRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -224,6 +225,7 @@ class KeyValueStoreTest {
 
   /// Nodes that start again from the log, or apply it on another thread, may prepare nothing.
   @Test
+  @LongRun
   void preparationDoesNotChangeTheOutcome() throws IOException {
     List<Request> requests = new ArrayList<>(List.of(new Request.LeaseGrant(7, 60)));
     for (int key = 0; key < 3 * LongDeletion.KEYS_AT_ONCE; key++) {

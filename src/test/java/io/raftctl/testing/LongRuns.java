@@ -10,9 +10,4 @@ public final class LongRuns {
   public static int count(int inEachBuild, int inLongRuns) {
     return WANTED ? inLongRuns : inEachBuild;
   }
-
-  /// Whether this build runs the long tests of a class, for classes that then try more cases.
-  public static boolean include(Class<?> test) {
-    return WANTED;
-  }
 }

@@ -9,6 +9,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
+import io.raftctl.testing.LongRun;
 import io.raftctl.torture.nemesis.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -159,6 +160,7 @@ class RemoteTargetTest {
   }
 
   @Test
+  @LongRun
   void clusterWithoutLeaderIsRefused() {
     special.put("2", "\"role\":\"pre-candidate\",\"leader\":null");
     special.put("3", "\"role\":\"pre-candidate\",\"leader\":null");

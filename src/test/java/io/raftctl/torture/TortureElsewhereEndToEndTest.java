@@ -124,6 +124,7 @@ class TortureElsewhereEndToEndTest {
   }
 
   @Test
+  @LongRun
   void ctrlCUnblocksLinks() throws Exception {
     startNodes("--faults");
     Order order =

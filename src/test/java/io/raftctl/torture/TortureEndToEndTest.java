@@ -98,6 +98,7 @@ class TortureEndToEndTest {
 
   @ParameterizedTest
   @MethodSource("workloads")
+  @LongRun
   void historyOfAWorkloadIsLinearizable(String workload) throws Exception {
     ProcessRun run =
         torture(

@@ -10,6 +10,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Nodes 1 and 2 have names with an underscore, as Compose assigns them. The name of node 3 does
 /// not resolve. The processes know no other names than those in the file `hosts`.
 @EndToEnd
+@LongRun
 class HostNamesEndToEndTest {
   @TempDir private Path folder;
   private List<Integer> ports;

@@ -11,6 +11,7 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,7 @@ class DataDirectoriesTest {
     RESTORE + "d/member, d, new",
     "recover --from data --as 1 --data-dir d, d, new"
   })
+  @LongRun
   void etcdServesTheDirectoryOfAnotherCommand(String command, String data, String state)
       throws Exception {
     run(command);

@@ -6,6 +6,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs a cluster with the command lines of etcd, and operates it by `etcdctl`.
 @EndToEnd
+@LongRun
 class EtcdCommandEndToEndTest {
   private static final String INITIAL_URL = "--initial-advertise-peer-urls=";
 

@@ -9,6 +9,7 @@ import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.simulation.BrokenWorld;
+import io.raftctl.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -108,6 +109,7 @@ class ViolationReportTest {
 
   /// In some of these seeds clients get answers before a term has two leaders.
   @Test
+  @LongRun
   void totalsIncludeTheFailedSeed() throws Exception {
     long acknowledged = 0;
     long reads = 0;

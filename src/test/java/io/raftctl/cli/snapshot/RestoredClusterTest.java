@@ -22,6 +22,7 @@ import io.raftctl.server.Requests;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -140,6 +141,7 @@ class RestoredClusterTest {
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void revisionsDoNotRepeatAfterARestartOrASecondRestore(Way way) throws Exception {
     long first;
     try (OneNodeStore store = restored(way, "new")) {
@@ -263,6 +265,7 @@ class RestoredClusterTest {
   }
 
   @Test
+  @LongRun
   void membersThatStartAtDifferentTimesHaveOneRevisionAndNeverAcceptADroppedToken()
       throws Exception {
     TreeMap<NodeId, Address> peers = new TreeMap<>();

@@ -14,6 +14,7 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -229,6 +230,7 @@ class KeyCommandsTest {
   }
 
   @Test
+  @LongRun
   void keyEndsWithItsLease() {
     JsonObject put = run("put l/1 x --ttl 5s -o json").json();
     String lease = put.getString("lease");

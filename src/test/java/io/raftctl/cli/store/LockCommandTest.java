@@ -18,6 +18,7 @@ import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -155,6 +156,7 @@ class LockCommandTest {
   /// The lock is taken away while the command and its child run.
   @ParameterizedTest
   @CsvSource({"kill, 123", "signal:TERM, 7", "ignore, 0"})
+  @LongRun
   void lostLockHasTheChosenEffect(String action, int code) throws Exception {
     String name = "c" + code;
     String script =
@@ -243,6 +245,7 @@ class LockCommandTest {
   /// After a restore, a waiting host learns at the same time that its watch is compacted and that
   /// its lease is gone.
   @Test
+  @LongRun
   void hostStandsAgainIfItsWatchIsCompactedAfterItsLeaseHasEnded() throws Exception {
     String address = "http://" + store.address();
     String leader = putKeyOfACandidate("s");
@@ -449,6 +452,7 @@ class LockCommandTest {
 
   /// A signal to raftctl ends the shell at once, but the program that it runs cleans up first.
   @Test
+  @LongRun
   void lockIsHeldUntilAllProcessesOfTheCommandHaveEnded() throws Exception {
     Console console = console(new ByteArrayOutputStream());
     Endpoints endpoints = Endpoints.find(List.of(), console.env(), folder);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
@@ -125,6 +126,7 @@ class LockSignalsEndToEndTest {
   /// ignores SIGINT, so raftctl has to end it.
   @ParameterizedTest
   @ValueSource(strings = {"TERM", "INT"})
+  @LongRun
   void signalToTheWholeGroupIsNotRepeated(String signal) throws Exception {
     String script =
         """
@@ -144,6 +146,7 @@ class LockSignalsEndToEndTest {
 
   /// The signal ends the outer shell at once, often before raftctl has noticed the signal.
   @Test
+  @LongRun
   void lockOutlastsTheCleanupOfAChild() throws Exception {
     String child =
         "trap 'sleep 1; touch clean; exit' TERM; echo $$ >started; mv started pids; sleep 600 &"
@@ -158,6 +161,7 @@ class LockSignalsEndToEndTest {
   /// 40 is a real-time signal, which Java cannot catch.
   @ParameterizedTest
   @ValueSource(strings = {"KILL", "40"})
+  @LongRun
   void commandEndsIfRaftctlDies(String signal) throws Exception {
     lock("1h");
     NodeProcesses.signal(lock.pid(), signal);
@@ -167,6 +171,7 @@ class LockSignalsEndToEndTest {
   }
 
   @Test
+  @LongRun
   void commandIsStoppedAndContinuedWithRaftctl() throws Exception {
     lock("1h");
     suspend();
@@ -177,6 +182,7 @@ class LockSignalsEndToEndTest {
   }
 
   @Test
+  @LongRun
   void commandIsKilledIfTheLockEndsDuringAStop() throws Exception {
     lock("3s");
     suspend();

@@ -8,6 +8,7 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +170,7 @@ class RevisionCommandsTest {
 
   /// The lease lives twice as long as its time, because `keepalive` renews it.
   @Test
+  @LongRun
   void keepaliveRenewsUntilTheLeaseIsRevoked() throws Exception {
     String id = run("lease grant 2s").out().strip();
     long start = System.nanoTime();

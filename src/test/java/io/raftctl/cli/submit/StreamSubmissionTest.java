@@ -13,6 +13,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.ScriptedStreamNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.client.stream.ScriptedStreamNode.Received;
+import io.raftctl.testing.LongRun;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,6 +96,7 @@ class StreamSubmissionTest {
 
   /// The time limit of each command begins when it is submitted. The first node never answers.
   @Test
+  @LongRun
   void fewLongLinesAreUnderWayAtOnce() throws IOException {
     AtomicInteger unanswered = new AtomicInteger();
     Run run =

@@ -18,6 +18,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.scenario.BuiltInScenarios;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
@@ -141,6 +142,7 @@ class PageAndExplainTest {
 
   @ParameterizedTest
   @MethodSource("runs")
+  @LongRun
   void pageAndExplainSayTheSame(List<String> command) throws IOException {
     Path page = folder.resolve("page.html");
     List<String> words = new ArrayList<>(command);
@@ -366,6 +368,7 @@ class PageAndExplainTest {
   /// reached may run.
   @ParameterizedTest
   @CsvSource({"null, node.down", "\"network\", node.network"})
+  @LongRun
   void nothingIsSaidAboutTheLogOfANodeThatHasNeverAnswered(String obstacle, String text)
       throws Exception {
     String reported =

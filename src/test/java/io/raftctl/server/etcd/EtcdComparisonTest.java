@@ -29,6 +29,7 @@ import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.Slow;
 import java.nio.file.Path;
@@ -83,6 +84,7 @@ class EtcdComparisonTest {
   }
 
   @Test
+  @LongRun
   void repliesAreThoseOfEtcd() {
     Random random = new Random(SEED);
     RandomCalls calls = new RandomCalls(random);
@@ -108,6 +110,7 @@ class EtcdComparisonTest {
   }
 
   @Test
+  @LongRun
   void watchesReportTheSame() {
     Random random = new Random(SEED);
     RandomCalls calls = new RandomCalls(random);

@@ -23,6 +23,7 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ class LeaderChangeTest {
   /// When half of the lease is over, the leader records the remaining time in the log. The next
   /// leader continues from there.
   @Test
+  @LongRun
   void leaseDoesNotBeginAnewWithTheNextLeader() throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder)) {
       LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(12).build();
@@ -78,6 +80,7 @@ class LeaderChangeTest {
   }
 
   @Test
+  @LongRun
   void watchGoesOnWithoutTheLeader() throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder)) {
       List<ManagedChannel> left = new ArrayList<>(nodes.channels());

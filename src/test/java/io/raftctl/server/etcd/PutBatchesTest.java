@@ -14,6 +14,7 @@ import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -40,6 +41,7 @@ class PutBatchesTest {
 
   /// Every seventh put names a lease that does not exist.
   @Test
+  @LongRun
   void eachPutGetsItsOwnReply(@TempDir Path folder) throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder)) {
       long version = 0;

@@ -12,6 +12,7 @@ import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.Request;
+import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ class ResumedWatchTest {
 
   /// Any node may be the watched one, so all of them restart.
   @Test
+  @LongRun
   void eachChangeIsReportedOnceWhenTheWatchedNodeRestarts(@TempDir Path folder) throws Exception {
     try (ThreeNodes nodes = new ThreeNodes(folder)) {
       Endpoints endpoints = Endpoints.find(List.of(nodes.endpoints()), Map.of(), folder);

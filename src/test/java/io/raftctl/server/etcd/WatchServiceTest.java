@@ -13,6 +13,7 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,7 @@ class WatchServiceTest {
 
   /// jetcd does not wait for the reply to its request.
   @Test
+  @LongRun
   void watchReportsTheNextWriteOfItsClientAndNoEarlierOne() {
     for (int i = 0; i < 90; i++) {
       Channel node = nodes.channels().get(i % 3);
@@ -121,6 +123,7 @@ class WatchServiceTest {
 
   /// Together, the events are far larger than the buffers of the connection.
   @Test
+  @LongRun
   void slowClientGetsAllEventsLater() throws Exception {
     BlockingClientCall<WatchRequest, WatchResponse> stream =
         WatchGrpc.newBlockingV2Stub(nodes.channels().getLast()).watch();

@@ -9,6 +9,7 @@ import io.raftctl.api.Address;
 import io.raftctl.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -85,6 +86,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void knownEventsEndWithTheStateOfEachNode() throws Exception {
     Await.until(
         "the events give the states of the nodes",
@@ -126,6 +128,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void nodeWithoutReadersKeepsRareEventsOnly() throws Exception {
     for (int i = 0; i < 20; i++) {
       write("a " + i);
@@ -142,6 +145,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void readerLearnsTheLastEntries() throws Exception {
     try (EventReader reader = new EventReader(cluster.address("1"), "?follow=false", "")) {
       Await.until("the answer ends", reader::ended);
@@ -153,6 +157,7 @@ class LiveEventsTest {
 
   /// The reader asks for the events of a follower only, as if those of the leader were lost.
   @Test
+  @LongRun
   void newLeaderReportsTheLastEntriesOfTheOldOne() throws Exception {
     String old = leader();
     String next = old.equals("1") ? "2" : "1";
@@ -171,6 +176,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void stoppedNodeIsReportedUntilItIsBack() throws Exception {
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
       Await.until("node 3 runs", () -> Boolean.TRUE.equals(reader.state("3").get("up")));
@@ -183,6 +189,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void stopBeforeTheReaderConnectedIsNoEvent() throws Exception {
     cluster.stop("3");
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
@@ -192,6 +199,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void cutLinksOfANodeEndWithIt() throws Exception {
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
       assertThat(cluster.post("3", "/v1/block", "{\"node\": \"3\"}").statusCode()).isEqualTo(200);
@@ -211,6 +219,7 @@ class LiveEventsTest {
 
   /// Node 3 was cut off before it was paused.
   @Test
+  @LongRun
   void linksOfAPausedNodeStayAsARecordingHasThem() throws Exception {
     KeptEvents recording =
         new KeptEvents() {
@@ -261,6 +270,7 @@ class LiveEventsTest {
 
   /// A browser that reconnects by itself repeats the URL, and adds the id of its last event.
   @Test
+  @LongRun
   void readerThatRepeatsItsUrlContinuesAfterItsLastEvent() throws Exception {
     String last;
     try (EventReader reader = new EventReader(cluster.http("1"), "", "")) {
@@ -278,6 +288,7 @@ class LiveEventsTest {
 
   /// A node whose clock was ahead may have sent such an id.
   @Test
+  @LongRun
   void readerWithAnIdOfTheFutureGetsTheStateOfEachNode() throws Exception {
     String query = "?follow=false&after=999999999999999999";
     try (EventReader reader = new EventReader(cluster.http("1"), query, "")) {
@@ -289,6 +300,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void viewerThatNeverReadsDisturbsNobody() throws Exception {
     try (Socket silent = ask("GET", "1");
         EventReader other = new EventReader(cluster.http("1"), "", "")) {
@@ -324,6 +336,7 @@ class LiveEventsTest {
   }
 
   @Test
+  @LongRun
   void simultaneousReadersAreLimited() throws Exception {
     for (int i = 0; i < 40; i++) {
       try (Socket socket = ask("HEAD", "1")) {

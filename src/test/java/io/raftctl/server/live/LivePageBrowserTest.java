@@ -54,6 +54,7 @@ class LivePageBrowserTest {
   }
 
   @Test
+  @LongRun
   void pageContinuesAfterItsNodeWasDown(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {
@@ -75,6 +76,7 @@ class LivePageBrowserTest {
   }
 
   @Test
+  @LongRun
   void pageOfAnotherClusterAtTheSameAddressIsReplaced(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {
@@ -110,6 +112,7 @@ class LivePageBrowserTest {
   }
 
   @Test
+  @LongRun
   void typedCommandReplacesTheOneBefore(@TempDir Path folder) throws Exception {
     try (ServedCluster cluster = new ServedCluster(folder, Duration.ofMillis(500));
         Browser browser = Browser.start()) {

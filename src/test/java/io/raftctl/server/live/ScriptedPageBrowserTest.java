@@ -17,6 +17,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
@@ -39,6 +40,7 @@ import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, with events and answers that the test chooses.
 @Slow
+@LongRun
 class ScriptedPageBrowserTest {
   private static final long MINUTE = 60_000_000;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

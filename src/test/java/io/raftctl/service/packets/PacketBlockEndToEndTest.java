@@ -140,6 +140,7 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
+  @LongRun
   void blockedLeaderIsReplacedAndReturns() throws Exception {
     for (int node = 1; node <= 3; node++) {
       start(node);
@@ -162,6 +163,7 @@ class PacketBlockEndToEndTest {
   }
 
   @Test
+  @LongRun
   void restartRemovesTheBlockOfAKilledNode() throws Exception {
     start(1);
     start(2);

@@ -8,6 +8,7 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
 import io.raftctl.testing.Slow;
 import java.net.InetAddress;
@@ -88,6 +89,7 @@ class PacketFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nft", "iptables"})
+    @LongRun
     void onlyThePeerIsCutOff(String kind) throws Exception {
       Firewall firewall = firewall(kind);
       String before = rules();
@@ -107,6 +109,7 @@ class PacketFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nft", "iptables"})
+    @LongRun
     void oneReleaseEndsRepeatedBlocks(String kind) throws Exception {
       Firewall firewall = firewall(kind);
       firewall.block("raftctl_test", peers, 9090);
@@ -118,6 +121,7 @@ class PacketFilterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nft", "iptables"})
+    @LongRun
     void failedBlockLeavesNoRules(String kind) throws Exception {
       String before = rules();
       assertThatThrownBy(() -> firewall(kind).block("raftctl_test", peers, 123_456))
@@ -146,6 +150,7 @@ class PacketFilterTest {
     }
 
     @Test
+    @LongRun
     void blockFollowsNewAndMovedPeers() throws Exception {
       List<Peer> now = new CopyOnWriteArrayList<>(List.of(peer(2, Namespaces.address(2))));
       PacketFilter filter = filter(tool, () -> List.copyOf(now), InetAddress::getAllByName);
@@ -168,6 +173,7 @@ class PacketFilterTest {
     /// The name of a stopped container does not resolve. The block must succeed, and apply once the
     /// name resolves.
     @Test
+    @LongRun
     void peerIsBlockedOnceItsNameResolves() throws Exception {
       Map<String, InetAddress> book = new ConcurrentSkipListMap<>(Map.of("node2", peers.get(0)));
       HostAddresses.Lookup lookup =

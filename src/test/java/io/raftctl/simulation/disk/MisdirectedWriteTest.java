@@ -10,6 +10,7 @@ import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +66,7 @@ final class MisdirectedWriteTest {
 
   /// The second write may destroy the proof that the bytes lost in the first one were synced.
   @Test
+  @LongRun
   void startFindsTheDamageOfSeveralMisdirectedWrites() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       SimulatedDisk disk = used(seed);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftctl.simulation.PlayedSeed;
 import io.raftctl.simulation.fault.NamedFault;
 import io.raftctl.simulation.fault.RunOptions;
+import io.raftctl.testing.CpuBound;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The text form of actions.
+@CpuBound
 class ActionReaderTest {
   private static List<String> words(String line) {
     return List.of(line.split(" "));

@@ -24,6 +24,7 @@ import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.snapshot.SnapshotFormat;
 import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.testing.LongRun;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -328,6 +329,7 @@ final class OfflineTest {
   }
 
   @Test
+  @LongRun
   void nodeDoesNotStartBeforeAnInterruptedRecoveryIsRepeated() throws IOException {
     fill(disk);
     try (Survivor survivor = Survivor.open(disk, 0)) {

@@ -4,6 +4,7 @@ import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.raftctl.testing.LongRun;
 import io.raftctl.torture.chart.ResponseTimeline.Point;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ class ResponseTimelineTest {
   /// The answers take 1 ms and 100 ms in turn. In a slice with an even count, the median is 1 ms
   /// and the 99th percentile 100 ms.
   @Test
+  @LongRun
   void longRunHasAtMostTenThousandPoints() {
     long second = 1000 * MILLI;
     int seconds = 5 * 3600;

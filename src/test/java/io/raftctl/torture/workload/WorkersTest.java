@@ -17,6 +17,7 @@ import io.raftctl.linearizability.format.HistoryLines;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import io.raftctl.torture.chart.ResponseTimeline;
 import io.raftctl.torture.chart.RunClock;
@@ -77,6 +78,7 @@ class WorkersTest {
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void unchangedObjectsAreExplained(Workload workload) throws Exception {
     try (Workers workers = workers(workload)) {
       workers.start();
@@ -92,6 +94,7 @@ class WorkersTest {
 
   @ParameterizedTest
   @EnumSource
+  @LongRun
   void lostObjectIsNotExplained(Workload workload) throws Exception {
     try (Workers workers = workers(workload)) {
       workers.start();
