@@ -16,12 +16,14 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.budget.Budget.Account;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.transport.grpc.Channels;
+import io.raftctl.transport.grpc.NodeRefusal;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -140,6 +142,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     } else if (stream.getProperty(key) == null) {
       Call call = new Call(ctx, stream, lasting.contains(path));
       stream.setProperty(key, call);
+      call.isPassedOn = isOfMember;
       Status refusal = call.admit(path, headers);
       if (refusal != null) {
         call.end(refusal);
@@ -258,6 +261,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     private final Http2Stream stream;
     private @Nullable Hold hold;
     private boolean isProbe;
+    private boolean isPassedOn;
 
     /// The memory of the messages that have begun to arrive, and that are still in use.
     private final Queue<Hold> messages = new ArrayDeque<>(1);
@@ -403,6 +407,10 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       Http2Headers trailers = new DefaultHttp2Headers();
       if (!stream.isHeadersSent()) {
         trailers.status("200").set("content-type", "application/grpc");
+      }
+      if (isPassedOn && status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+        // The other node learns that nothing was done, and so repeats even a write.
+        trailers.set(NodeRefusal.CODE_HEADER, ErrorCode.UNAVAILABLE.text());
       }
       return trailers
           .setInt("grpc-status", status.getCode().value())

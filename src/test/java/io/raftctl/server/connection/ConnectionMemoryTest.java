@@ -12,6 +12,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
@@ -20,9 +21,12 @@ import io.raftctl.proto.etcd.WatchCancelRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
+import io.raftctl.server.grpc.CallHeaders;
+import io.raftctl.service.Caller;
 import io.raftctl.service.budget.Share;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
+import io.raftctl.transport.grpc.NodeRefusal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -71,6 +75,11 @@ class ConnectionMemoryTest {
     var other = KVGrpc.newBlockingStub(port.channel());
     assertThatThrownBy(() -> other.put(large))
         .hasMessage("RESOURCE_EXHAUSTED: the node has no memory left for this request; try again");
+    var passedOn = MetadataUtils.newAttachHeadersInterceptor(CallHeaders.passingOn(Caller.NODE));
+    assertThatThrownBy(() -> other.withInterceptors(passedOn).put(large))
+        .as("a node that has passed the put on may send it again")
+        .extracting(NodeRefusal::code)
+        .isEqualTo("unavailable");
     assertThat(status(port.send(UPLOAD))).isEqualTo(503);
     assertThat(other.put(SMALL_PUT)).isNotNull();
     assertThat(status(port.send("PUT / HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"))).isEqualTo(200);
