@@ -16,7 +16,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `leader transfer`: makes another node the leader.
 public final class LeaderCommand extends Subcommand {
+  @SuppressWarnings("UnusedVariable") // It declares the parameter, which has one possible value.
   private final PositionalParamSpec action = syntax.choice("ACTION", List.of("transfer"), "");
+
   private final PositionalParamSpec target =
       syntax.parameter(
           "1", "0..1", "NODE", "The new leader: an id or follower (default: the most up-to-date).");

@@ -21,10 +21,10 @@ record OnLost(boolean kills, @Nullable Signal signal) {
   /// @param lost `lock` or `election`
   static OptionSpec option(Syntax syntax, String lost) {
     String description =
-        "What to do with the command if the %s is lost: kill, signal:NAME or ignore (default:"
-            + " kill).";
+        "What to do with the command if the %s is lost: kill, signal:NAME or ignore (default: kill)."
+            .formatted(lost);
     List<String> words = List.of(KILL, SIGNAL + "TERM", IGNORE);
-    return syntax.parsed("--on-lost", "ACTION", words, description.formatted(lost), OnLost::parse);
+    return syntax.parsed("--on-lost", "ACTION", words, description, OnLost::parse);
   }
 
   static OnLost of(OptionSpec option) {

@@ -31,14 +31,14 @@ final class HostAddresses {
 
   /// Looks up all hosts at the same time, and waits at most this long for the answers.
   void ask(Collection<String> hosts, Duration atMost) {
-    running.values().removeIf(lookUp -> !lookUp.isAlive());
+    running.values().removeIf(thread -> !thread.isAlive());
     for (String host : hosts) {
       running.computeIfAbsent(host, this::start); // A look-up that still hangs is not repeated.
     }
     Deadline deadline = Deadline.after(atMost);
     try {
-      for (Thread lookUp : running.values()) {
-        var _ = lookUp.join(deadline.remaining());
+      for (Thread thread : running.values()) {
+        var _ = thread.join(deadline.remaining());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

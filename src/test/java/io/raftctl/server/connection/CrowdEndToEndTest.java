@@ -137,8 +137,9 @@ class CrowdEndToEndTest {
   private static Socket send(String route, String body) throws IOException {
     Socket socket = new Socket(leader.getHost(), leader.getPort());
     socket.setSoTimeout(120_000);
-    String head = "%s HTTP/1.1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n";
-    socket.getOutputStream().write((head.formatted(route, body.length()) + body).getBytes(UTF_8));
+    String head =
+        route + " HTTP/1.1\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n";
+    socket.getOutputStream().write((head + body).getBytes(UTF_8));
     return socket;
   }
 
