@@ -299,6 +299,8 @@ class OneNodeTest {
     try (OneNode follower = OneNode.following(one.address);
         RecordedWatches stream = new RecordedWatches(follower.channel)) {
       follower.store.beginRevisions();
+      // While gRPC connects, a later call can overtake the stream. This watch waits for that.
+      var _ = stream.create(watch("other").setStartRevision(1).build());
       CompletableFuture<Void> submitted = new CompletableFuture<>();
       one.node.hold(); // The put needs no reply.
       one.node.beforeSubmit = () -> submitted.complete(null);
