@@ -63,7 +63,10 @@ public final class EntryJson {
       return;
     }
     json.put("kind", command.kind());
-    json.put("requestId", command.id().toString());
+    // No session remembers a plain command, so `outcome` would deny that it was applied.
+    if (!(command instanceof SessionCommand.Plain)) {
+      json.put("requestId", command.id().toString());
+    }
     byte[] bytes = command.machineCommand();
     if (bytes != null) {
       String text = RequestFormat.isRequest(bytes) ? null : Bytes.wrap(bytes).exactText();

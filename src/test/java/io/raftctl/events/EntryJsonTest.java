@@ -44,6 +44,13 @@ class EntryJsonTest {
   }
 
   @Test
+  void onlyACommandOfASessionShowsItsId() {
+    assertThat(json(new SessionCommand.Plain(ID, new byte[1]))).doesNotContainKey("requestId");
+    assertThat(json(new SessionCommand.Once(RequestHeader.first(ID, 0), new byte[1])))
+        .containsEntry("requestId", ID.toString());
+  }
+
+  @Test
   void textNeedsNoDescription() {
     assertThat(json(new SessionCommand.Plain(ID, Bytes.of("put k \uFFFD").toArray())))
         .containsEntry("command", "put k \uFFFD")

@@ -2,7 +2,7 @@
 /// The messages are in `proto/`.
 ///
 /// ```
-/// GrpcEntrance -> RpcMethod -> CommandMethods, SubmitStream, AdminMethods, and those of server.etcd
+/// GrpcEntrance -> RpcMethod -> CommandMethods, AdminMethods, and the methods in server.etcd
 /// PeerAdmin    -> PeerChannels -> the AdminMethods of another node
 /// ```
 ///

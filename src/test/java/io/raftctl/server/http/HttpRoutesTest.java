@@ -353,7 +353,8 @@ class HttpRoutesTest {
   private void append(String command) {
     byte[] text = command.getBytes(StandardCharsets.UTF_8);
     server.node.append(
-        CommandEnvelope.encode(new SessionCommand.Plain(new RequestId(255, 1), text)));
+        CommandEnvelope.encode(
+            new SessionCommand.Once(RequestHeader.first(new RequestId(255, 1), 0), text)));
   }
 
   @Test
