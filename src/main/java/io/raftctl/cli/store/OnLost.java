@@ -21,8 +21,9 @@ record OnLost(boolean kills, @Nullable Signal signal) {
   /// @param lost `lock` or `election`
   static OptionSpec option(Syntax syntax, String lost) {
     String description =
-        "What to do with the command if the %s is lost: kill, signal:NAME or ignore (default: kill)."
-            .formatted(lost);
+        "What to do with the command if the "
+            + lost
+            + " is lost: kill, signal:NAME or ignore (default: kill).";
     List<String> words = List.of(KILL, SIGNAL + "TERM", IGNORE);
     return syntax.parsed("--on-lost", "ACTION", words, description, OnLost::parse);
   }
