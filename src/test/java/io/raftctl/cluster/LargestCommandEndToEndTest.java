@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @EndToEnd
 class LargestCommandEndToEndTest {
-  private static final int BYTES_MAX = 1 << 20;
+  private static final int BYTES_MAX = 3 << 19;
   private static final Duration WAIT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;

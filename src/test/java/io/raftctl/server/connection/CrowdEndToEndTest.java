@@ -125,10 +125,13 @@ class CrowdEndToEndTest {
     }
   }
 
-  /// Sends a request, reads the whole answer, and returns its status.
+  /// Sends a request, reads the whole answer, and returns its status. A refusal has its reason.
   private static String http(String route, String body) throws IOException {
     try (Socket socket = send(route, body)) {
       String status = String.valueOf(SmallPort.status(socket));
+      if (!status.equals("200")) {
+        return status + " " + new String(socket.getInputStream().readAllBytes(), UTF_8);
+      }
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
       return status;
     }
@@ -245,7 +248,13 @@ class CrowdEndToEndTest {
         assertThat(SmallPort.status(socket)).isEqualTo(200);
       }
       for (int i = 0; i < 10; i++) {
-        assertThat(http("PUT /kv/big", MEGABYTE)).isEqualTo("200");
+        // Overwritten values may fill so small a heap for a moment (docs/operate/limits.md).
+        String answer = http("PUT /kv/big", MEGABYTE);
+        if (answer.contains("database space exceeded")) {
+          Await.until("the node has room again", () -> http("PUT /kv/big", MEGABYTE).equals("200"));
+        } else {
+          assertThat(answer).isEqualTo("200");
+        }
       }
     } finally {
       for (Socket socket : sockets) {
