@@ -43,7 +43,7 @@ public final class AccessControl {
     return permissions;
   }
 
-  static void requireRole(Permissions permissions, ClientRole needed) {
+  public static void requireRole(Permissions permissions, ClientRole needed) {
     if (!permissions.allow(needed)) {
       throw new RequestException(
           ErrorCode.DENIED,

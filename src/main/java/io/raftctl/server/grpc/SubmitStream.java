@@ -14,7 +14,9 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.Refused;
 import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
+import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.LazyMessage;
+import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
@@ -104,6 +106,10 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   public void onRequest(CommandBatch batch) {
     try {
       caller.checkAgain();
+      if (!caller.permissions().allow(ClientRole.WRITE)
+          && !batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly)) {
+        AccessControl.requireRole(caller.permissions(), ClientRole.WRITE); // This ends the stream.
+      }
     } catch (RequestException e) {
       refusal = e;
       drain();
