@@ -25,6 +25,10 @@ import java.util.List;
 
 /// The methods for operators and for other nodes ([PeerAdmin]).
 public record AdminMethods(ServedNode served, MemberService members) {
+  public AdminMethods {
+    WireStatus.load();
+  }
+
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         RpcMethod.unary(

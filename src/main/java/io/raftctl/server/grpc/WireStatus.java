@@ -1,5 +1,6 @@
 package io.raftctl.server.grpc;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Role;
 import io.raftctl.proto.v1.StatusReply;
@@ -11,6 +12,17 @@ import java.util.TreeSet;
 /// The status of a node as a message.
 final class WireStatus {
   private WireStatus() {}
+
+  /// Loads the classes of the message. Without an AOT cache that can take longer than an election
+  /// timeout, so it must not wait for the first request, on the thread that also serves heartbeats.
+  static void load() {
+    StatusReply sample = StatusReply.newBuilder().putRoundTripMicros("1", 1).build();
+    try {
+      var _ = encode(decode(StatusReply.parseFrom(sample.toByteArray()))).toByteArray();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError("protobuf reads what it has written", e);
+    }
+  }
 
   static StatusReply encode(NodeReport report) {
     NodeReport.Details details = report.details();
