@@ -1,10 +1,15 @@
 package io.raftctl.node.space;
 
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.GcInfo;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// The part of this process's heap that was in use after the last garbage collections.
 ///
@@ -20,6 +25,11 @@ public final class HeapMemory implements Memory {
           .filter(pool -> pool.getType() == MemoryType.HEAP && pool.getCollectionUsage() != null)
           .toList();
 
+  private final @Nullable GarbageCollectorMXBean young =
+      ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+          .filter(collector -> collector.getName().equals("G1 Young Generation"))
+          .findAny()
+          .orElse(null);
   private final long bytes = Runtime.getRuntime().maxMemory();
   private final AtomicBoolean measuring = new AtomicBoolean();
   private volatile long nextNanos = System.nanoTime();
@@ -30,7 +40,21 @@ public final class HeapMemory implements Memory {
     for (MemoryPoolMXBean pool : pools) {
       used += pool.getCollectionUsage().getUsed();
     }
-    return (int) (used * 1000 / bytes);
+    return (int) (Math.min(used, usedAfterYoungCollection()) * 1000 / bytes);
+  }
+
+  /// G1 measures its old generation at the end of a marking, when large arrays that are garbage
+  /// still count. The next young collection frees them, and does not update that measurement.
+  private long usedAfterYoungCollection() {
+    GcInfo last = young == null ? null : young.getLastGcInfo();
+    if (last == null) {
+      return Long.MAX_VALUE;
+    }
+    Map<String, MemoryUsage> after = last.getMemoryUsageAfterGc();
+    return pools.stream()
+        .map(pool -> after.getOrDefault(pool.getName(), pool.getUsage()))
+        .mapToLong(MemoryUsage::getUsed)
+        .sum();
   }
 
   /// Runs a garbage collection on another thread, unless one is running or has just run. It pauses

@@ -248,13 +248,7 @@ class CrowdEndToEndTest {
         assertThat(SmallPort.status(socket)).isEqualTo(200);
       }
       for (int i = 0; i < 10; i++) {
-        // Overwritten values may fill so small a heap for a moment (docs/operate/limits.md).
-        String answer = http("PUT /kv/big", MEGABYTE);
-        if (answer.contains("database space exceeded")) {
-          Await.until("the node has room again", () -> http("PUT /kv/big", MEGABYTE).equals("200"));
-        } else {
-          assertThat(answer).isEqualTo("200");
-        }
+        assertThat(http("PUT /kv/big", MEGABYTE)).isEqualTo("200");
       }
     } finally {
       for (Socket socket : sockets) {
