@@ -1,5 +1,6 @@
 package io.raftctl.server.connection;
 
+import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
@@ -278,6 +279,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     private boolean isReceiving;
 
     private int receivedSecond = connection.second();
+    private boolean isCompressed;
     private boolean hasDelivered;
 
     Call(ChannelHandlerContext ctx, Http2Stream stream, boolean lasts) {
@@ -338,6 +340,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
     private boolean beginMessage() {
       missing = prefix & 0xffff_ffffL;
+      isCompressed |= (prefix >> 32 & 0xff) != 0;
       prefixBytes = 0;
       if (isProbe && !hasDelivered && missing <= PROBE_BYTES_MAX) {
         return true;
@@ -353,11 +356,17 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
     /// The service has got the next message. A short call keeps its memory until the end, because
     /// the request is still in use. Services of streams limit their requests in progress.
-    void delivered() {
+    ///
+    /// @return false if the call has ended, because its message has no memory after decompression
+    boolean delivered(Object message) {
       hasDelivered = true;
       if (lasts && !messages.isEmpty()) {
         messages.remove().close();
+      } else if (isCompressed && message instanceof Message it && !take(it.getSerializedSize())) {
+        ctx.executor().execute(() -> end(NO_MEMORY));
+        return false;
       }
+      return true;
     }
 
     private boolean hasStalled() {

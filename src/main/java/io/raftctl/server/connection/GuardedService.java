@@ -145,8 +145,9 @@ public final class GuardedService {
     @Override
     @SuppressWarnings("unchecked") // All other objects were read as requests of this method.
     public void onMessage(Object message) {
-      if (counted != null) {
-        counted.delivered();
+      if (counted != null && !counted.delivered(message) && !refused) {
+        refused = true;
+        served.onCancel();
       }
       if (refused) {
         return;

@@ -23,6 +23,8 @@ import io.raftctl.service.Limits;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.budget.Budget.Hold;
+import io.raftctl.service.budget.Share;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
@@ -34,6 +36,7 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,16 +45,20 @@ import org.jspecify.annotations.Nullable;
 /// Commands go to the node in the order of their arrival. Outcomes arrive on the node's threads and
 /// are collected; the I/O thread sends the collected ones in batches. At most [#REQUESTS_MAX]
 /// requests are pending, plus the rest of the last batch. A client that sends more, or does not
-/// read its outcomes, has to wait until some are done.
+/// read its outcomes, has to wait until some are done. Each batch holds its part of the budget
+/// until the node has answered all its commands.
 ///
-/// If the client loses its permission, no more commands are read. The stream then ends with the
-/// refusal, after the outcomes of all earlier commands. So the client knows that the commands
-/// without an outcome were not accepted.
+/// If the client loses its permission, or the budget has no room for a batch, no more commands are
+/// read. The stream then ends with the refusal, after the outcomes of all earlier commands. So the
+/// client knows that the commands without an outcome were not accepted.
 final class SubmitStream implements RequestStream<CommandBatch> {
   static final int REQUESTS_MAX = 4096;
 
   private static final long REQUEST_BYTES_MAX = 32 << 20;
   private static final long BATCH_BYTES_MAX = 256 << 10;
+
+  /// The estimated memory of a pending request, without its command.
+  private static final int REQUEST_BYTES = 256;
 
   /// A reply is one message, which the client holds in memory. HTTP sends replies of any length in
   /// pieces.
@@ -67,6 +74,10 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   private final IoThread io;
   private final Caller caller;
   private final ReplyStream<Object> responses;
+
+  /// A small part of the budget, so that a client is not refused only because it sends fast.
+  private final long pendingBytesMax;
+
   private final ConcurrentLinkedQueue<Answered> answered = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean drainPlanned = new AtomicBoolean();
 
@@ -95,21 +106,34 @@ final class SubmitStream implements RequestStream<CommandBatch> {
 
   private record LateReply(CommandOutcome.Builder outcome, Answer.Done done, int bytes) {}
 
+  /// The memory of a batch, and the number of its users: the stream and each unanswered command.
+  private record BatchMemory(Hold hold, AtomicInteger users) {
+    void release() {
+      if (users.decrementAndGet() == 0) {
+        hold.close();
+      }
+    }
+  }
+
   SubmitStream(CommandService commands, IoThread io, Caller caller, ReplyStream<Object> responses) {
     this.commands = commands;
     this.io = io;
     this.caller = caller;
     this.responses = responses;
+    this.pendingBytesMax =
+        Math.min(REQUEST_BYTES_MAX, caller.memory().account().limit(Share.REQUESTS) / 8);
   }
 
   @Override
   public void onRequest(CommandBatch batch) {
+    BatchMemory memory;
     try {
       caller.checkAgain();
       if (!caller.permissions().allow(ClientRole.WRITE)
           && !batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly)) {
         AccessControl.requireRole(caller.permissions(), ClientRole.WRITE); // This ends the stream.
       }
+      memory = takeMemory(batch);
     } catch (RequestException e) {
       refusal = e;
       drain();
@@ -120,40 +144,56 @@ final class SubmitStream implements RequestStream<CommandBatch> {
       pendingBytes += request.getCommand().size();
       arrived.addLast(request);
     }
-    submitArrived();
+    submitArrived(memory);
   }
 
-  private void submitArrived() {
+  private BatchMemory takeMemory(CommandBatch batch) {
+    long bytes = batch.getSerializedSize() + (long) REQUEST_BYTES * batch.getRequestsCount();
+    Hold hold = caller.memory().account().tryTake(Share.REQUESTS, bytes);
+    if (hold == null) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE, "the node has no memory left for these commands", "try again");
+    }
+    return new BatchMemory(hold, new AtomicInteger(1));
+  }
+
+  private void submitArrived(BatchMemory memory) {
     long begin = System.nanoTime();
     while (!arrived.isEmpty() && System.nanoTime() - begin < UNINTERRUPTED.toNanos()) {
-      submit(arrived.removeFirst());
+      submit(arrived.removeFirst(), memory);
     }
-    if (arrived.isEmpty()) {
+    if (arrived.isEmpty() || ended) {
+      memory.release();
       reading = false;
       requestBatch();
-    } else if (!ended) {
+    } else {
       // The thread serves its sockets before it runs a scheduled task. A task passed to `execute`
       // would run first.
-      io.schedule(PAUSE, this::submitArrived);
+      io.schedule(PAUSE, () -> submitArrived(memory));
     }
   }
 
   /// Asks for the next batch while there is room for more requests.
   private void requestBatch() {
-    if (!reading && !ended && pending < REQUESTS_MAX && pendingBytes < REQUEST_BYTES_MAX) {
+    if (!reading && !ended && pending < REQUESTS_MAX && pendingBytes < pendingBytesMax) {
       reading = true;
       responses.requestNext();
     }
   }
 
-  private void submit(CommandRequest request) {
+  private void submit(CommandRequest request, BatchMemory memory) {
     byte[] command = request.getCommand().toByteArray();
     int bytes = command.length;
     CommandOutcome.Builder outcome =
         CommandOutcome.newBuilder()
             .setSession(request.getSession())
             .setSequence(request.getSequence());
-    Consumer<Answer> done = result -> answer(outcome, result, bytes);
+    memory.users.incrementAndGet();
+    Consumer<Answer> done =
+        result -> {
+          memory.release();
+          answer(outcome, result, bytes);
+        };
     try {
       if (request.getSequence() <= 0) {
         throw invalid("the requests of a session must be numbered from 1");
@@ -165,6 +205,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
         commands.submit(client, header(request), command, done);
       }
     } catch (RequestException problem) {
+      memory.release();
       add(failed(outcome, problem), bytes);
     }
   }

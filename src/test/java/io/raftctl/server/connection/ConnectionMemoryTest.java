@@ -90,6 +90,17 @@ class ConnectionMemoryTest {
   }
 
   @Test
+  void compressedRequestsCountWithTheirFullSize() {
+    var client = KVGrpc.newFutureStub(port.channel()).withCompression("gzip");
+    PutRequest large = PutRequest.newBuilder().setValue(MEGABYTE.substring(0, 700_000)).build();
+    var _ = client.put(large.toBuilder().setKey(ByteString.copyFromUtf8("wait")).build());
+    Await.until("the first put has arrived", () -> port.puts.size() == 1);
+
+    assertThatThrownBy(() -> client.put(large).get()).hasMessageContaining("RESOURCE_EXHAUSTED");
+    assertThat(port.puts).hasSize(1);
+  }
+
+  @Test
   @LongRun
   void uploadThatStallsMakesRoomForOthers() throws Exception {
     Socket stalled = port.send(UPLOAD);

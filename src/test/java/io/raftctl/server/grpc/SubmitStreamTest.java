@@ -285,6 +285,30 @@ class SubmitStreamTest {
   }
 
   @Test
+  void pendingCommandsHoldTheirPartOfTheBudget() {
+    server.node.hold();
+    send(request(1, "x".repeat(500_000)), request(2, "x".repeat(500_000)));
+    Await.until("both commands are pending", () -> server.node.held() == 2);
+    Await.until("they hold their memory", () -> requestBytes() > 1e6);
+
+    server.node.release(new Answer.Unavailable("held"));
+
+    Await.until("the memory is back", () -> requestBytes() == 0);
+  }
+
+  private double requestBytes() throws Exception {
+    String name = "raftctl_budget_used_bytes{share=\"requests\"} ";
+    return server
+        .operator("/metrics")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+        .findAny()
+        .orElseThrow();
+  }
+
+  @Test
   void closedStreamStillGetsItsOutcomes() throws Exception {
     server.node.hold();
     send(request(1, "a"), request(2, "b"));
