@@ -60,9 +60,8 @@ public interface Model<S> {
     return 0;
   }
 
-  /// Whether the object has this function.
-  boolean supports(Operation.Function function);
-
   /// The state as a text for people.
-  String describe(S state);
+  default String describe(S state) {
+    return String.valueOf(state);
+  }
 }

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -176,27 +175,28 @@ public final class CheckCommand extends Subcommand {
       functions.add(operation.function());
       lists |= operation.function() == Function.GET && operation.out().isList();
     }
+    Models suitable = Models.fit(functions, lists);
+    String advice =
+        suitable == null
+            ? "write one history for each kind of object"
+            : "use --model " + suitable.word();
     String word = model.getValue();
-    @Nullable Models fit = word == null ? Models.fit(functions, lists) : Models.named(word);
-    if (fit == null) {
+    Models chosen = word == null ? suitable : Models.named(word);
+    if (chosen == null) {
       throw word == null
           ? ClusterException.local(
               "no model has all of "
                   + functions.stream().map(Function::word).collect(Collectors.joining(", ")),
-              "write one history for each kind of object")
+              advice)
           : ClusterException.usage(
               "unknown model '" + word + "'", "choose one of " + Models.words());
     }
     for (Function function : functions) {
-      if (!fit.supports(function)) {
-        Models suitable = Models.fit(functions, lists);
+      if (!chosen.supports(function)) {
         throw ClusterException.usage(
-            "the model " + fit.word() + " has no " + function.word(),
-            suitable == null
-                ? "write one history for each kind of object"
-                : "use --model " + suitable.word());
+            "the model " + chosen.word() + " has no " + function.word(), advice);
       }
     }
-    return fit;
+    return chosen;
   }
 }

@@ -69,7 +69,7 @@ record CheckReport(
     return history.operations().stream().map(Operation::key).distinct().count();
   }
 
-  private JsonObject json(String verdict, Duration took) {
+  private JsonData json(String verdict, Duration took) {
     return JsonData.of("verdict", verdict)
         .and("model", model.word())
         .and("operations", history.operations().size())
@@ -80,11 +80,8 @@ record CheckReport(
 
   private ExitCode print(Unknown unknown, Duration took) {
     boolean time = unknown.exhausted() == Resource.TIME;
-    JsonObject json = json("unknown", took);
-    json.put("key", unknown.key());
-    json.put("lack", time ? "time" : "memory");
     print(
-        json,
+        json("unknown", took).and("key", unknown.key()).and("lack", time ? "time" : "memory"),
         "unknown: %s ran out%s; %s, or check a shorter history"
             .formatted(
                 time ? "the time" : "the memory",
@@ -99,13 +96,6 @@ record CheckReport(
       json.put("page", page.toString());
     }
     report.print(text, json);
-  }
-
-  private ExitCode print(Illegal illegal, Duration took) {
-    String reason = Reason.of(history, model, illegal);
-    boolean written = write(CounterexamplePage.of(title(), history, illegal, reason));
-    printIllegal(illegal, reason, took, written ? page.toString() : "");
-    return ExitCode.NEGATIVE; // The verdict holds without a page too.
   }
 
   private String title() {
@@ -125,20 +115,22 @@ record CheckReport(
     }
   }
 
-  private void printIllegal(Illegal illegal, String reason, Duration took, String drawn) {
-    List<Operation> prefix = illegal.prefix();
+  /// Prints a verdict with its counterexample. The verdict holds even if its page cannot be
+  /// written.
+  private ExitCode print(Illegal illegal, Duration took) {
+    String reason = Reason.of(history, model, illegal);
+    boolean written = write(CounterexamplePage.of(title(), history, illegal, reason));
     if (report.json()) {
-      JsonObject json = json("not linearizable", took);
-      json.put("key", illegal.key());
-      json.put("unexplained", json(illegal.unexplained()));
-      json.put("prefix", prefix.stream().map(this::json).toList());
-      json.put("page", drawn);
-      if (!reason.isEmpty()) {
-        json.put("reason", reason);
-      }
-      report.line(json);
-      return;
+      JsonData json =
+          json("not linearizable", took)
+              .and("key", illegal.key())
+              .and("unexplained", json(illegal.unexplained()))
+              .and("prefix", illegal.prefix().stream().map(this::json).toList())
+              .and("page", written ? page.toString() : "");
+      report.line(reason.isEmpty() ? json : json.and("reason", reason));
+      return ExitCode.NEGATIVE;
     }
+    List<Operation> prefix = illegal.prefix();
     report.line("not linearizable: " + size(took));
     report.line(
         "no order of the first %s%s explains the answer to client %s at %s: %s"
@@ -162,9 +154,10 @@ record CheckReport(
                   operation.client(),
                   operation));
     }
-    if (!drawn.isEmpty()) {
-      report.line("open " + drawn + " in a browser to see them");
+    if (written) {
+      report.line("open " + page + " in a browser to see them");
     }
+    return ExitCode.NEGATIVE;
   }
 
   private JsonObject json(Operation operation) {

@@ -21,12 +21,12 @@ final class HistoryText {
 
   /// Compression formats, by the first bytes of their files.
   private static final Map<String, String> PACKERS =
-      Map.of(
-          "1f8b", "gzip",
-          "504b0304", "zip",
-          "28b52ffd", "zstd",
-          "fd377a585a", "xz",
-          "425a68", "bzip2");
+      Map.ofEntries(
+          Map.entry("1f8b", "gzip"),
+          Map.entry("504b0304", "zip"),
+          Map.entry("28b52ffd", "zstd"),
+          Map.entry("fd377a585a", "xz"),
+          Map.entry("425a68", "bzip2"));
 
   private HistoryText() {}
 

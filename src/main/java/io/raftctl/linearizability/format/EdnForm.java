@@ -1,11 +1,11 @@
 package io.raftctl.linearizability.format;
 
 import io.raftctl.linearizability.Value;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A value of EDN. Two forms are equal if Clojure's `=` holds for them. Equal forms print alike: a
 /// list prints as a vector, and maps and sets print in the order of their texts.
@@ -42,7 +42,7 @@ sealed interface EdnForm {
   record Sequence(List<EdnForm> items) implements EdnForm {
     @Override
     public String toString() {
-      return "[" + items.stream().map(EdnForm::toString).collect(Collectors.joining(" ")) + "]";
+      return items.stream().map(EdnForm::toString).collect(Collectors.joining(" ", "[", "]"));
     }
   }
 
@@ -50,8 +50,7 @@ sealed interface EdnForm {
     @Override
     public String toString() {
       return "{"
-          + sorted(
-              map.entrySet().stream().map(it -> it.getKey() + " " + it.getValue()).toList(), ", ")
+          + sorted(map.entrySet().stream().map(it -> it.getKey() + " " + it.getValue()), ", ")
           + "}";
     }
   }
@@ -59,7 +58,7 @@ sealed interface EdnForm {
   record Members(Set<EdnForm> set) implements EdnForm {
     @Override
     public String toString() {
-      return "#{" + sorted(set.stream().map(EdnForm::toString).toList(), " ") + "}";
+      return "#{" + sorted(set.stream().map(EdnForm::toString), " ") + "}";
     }
   }
 
@@ -79,8 +78,8 @@ sealed interface EdnForm {
     return new Atom(Kind.KEYWORD, name);
   }
 
-  private static String sorted(Collection<String> texts, String between) {
-    return texts.stream().sorted().collect(Collectors.joining(between));
+  private static String sorted(Stream<String> texts, String between) {
+    return texts.sorted().collect(Collectors.joining(between));
   }
 
   default boolean is(Kind kind) {

@@ -22,15 +22,6 @@ final class EdnReader {
 
   private static final String ENDS_OF_TOKENS = "\",;()[]{}\\^";
 
-  private static final Map<String, String> CHARACTERS =
-      Map.of(
-          "newline", "\n",
-          "space", " ",
-          "tab", "\t",
-          "return", "\r",
-          "backspace", "\b",
-          "formfeed", "\f");
-
   private final String text;
 
   /// The position of the next character.
@@ -255,12 +246,20 @@ final class EdnReader {
     if (name.length() == 1) {
       return new Atom(Kind.CHARACTER, name);
     }
-    String known = CHARACTERS.get(name);
-    if (known == null && name.startsWith("u") && name.length() == 5) {
-      known = coded(begin + 1, 4, 16);
-    } else if (known == null && name.startsWith("o") && name.length() <= 4) {
-      known = coded(begin + 1, name.length() - 1, 8);
-    }
+    String known =
+        switch (name) {
+          case "newline" -> "\n";
+          case "space" -> " ";
+          case "tab" -> "\t";
+          case "return" -> "\r";
+          case "backspace" -> "\b";
+          case "formfeed" -> "\f";
+          case String code when code.startsWith("u") && code.length() == 5 ->
+              coded(begin + 1, 4, 16);
+          case String code when code.startsWith("o") && code.length() <= 4 ->
+              coded(begin + 1, code.length() - 1, 8);
+          default -> null;
+        };
     if (known == null) {
       throw notEdn("unknown character \\" + name);
     }

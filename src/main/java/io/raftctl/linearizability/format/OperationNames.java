@@ -32,15 +32,6 @@ final class OperationNames {
     };
   }
 
-  /// The answer in the value of an `:ok`; [Value#ABSENT] if that value only repeats the argument or
-  /// confirms the operation.
-  static Value out(Function function, Value value) {
-    return switch (function) {
-      case GET, DEQUEUE -> value;
-      case PUT, CAS, APPEND, INCR, ENQUEUE, LOCK, UNLOCK -> Value.ABSENT;
-    };
-  }
-
   /// Refuses to enqueue nil: dequeuing it would look like a dequeue from an empty queue.
   static void requireForQueue(Function function, Value in, int line) throws HistoryException {
     if (function == Function.ENQUEUE && (in.isNil() || in.isAbsent())) {

@@ -85,17 +85,17 @@ final class Pairing {
           event.line(),
           "the key differs from that of the invocation in line " + invocation.event.line());
     }
+    // The value of any other `:ok` only repeats the argument or confirms the operation.
+    boolean hasAnswer = event.function() == Function.GET || event.function() == Function.DEQUEUE;
     if (OperationNames.takesValue(event.function())) {
       requirePlainValue(invocation, value, event.line());
       JepsenValues.require(event.function(), value, event.line());
       valuesComeLate |= invocation.value.isNil() && !value.isNil();
-    } else if (value.isAbsent()
-        && event.function() != Function.LOCK
-        && event.function() != Function.UNLOCK) {
+    } else if (hasAnswer && value.isAbsent()) {
       throw new HistoryException(
           event.line(), ":value is missing; write the answer of the read, or nil");
     }
-    add(invocation, value, OperationNames.out(event.function(), value), moment, Result.DONE);
+    add(invocation, value, hasAnswer ? value : Value.ABSENT, moment, Result.DONE);
   }
 
   /// Refuses an `:ok` that lacks the value of its invocation, or adds a version to it. Any other

@@ -164,17 +164,4 @@ final class KeyValueModel implements Model<Value> {
     String text = state.text();
     return appends && text != null ? text.length() : 0;
   }
-
-  @Override
-  public boolean supports(Function function) {
-    return switch (function) {
-      case GET, PUT, CAS, APPEND, INCR -> true;
-      case LOCK, UNLOCK, ENQUEUE, DEQUEUE -> false;
-    };
-  }
-
-  @Override
-  public String describe(Value state) {
-    return state.toString();
-  }
 }

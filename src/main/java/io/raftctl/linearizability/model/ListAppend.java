@@ -50,14 +50,4 @@ final class ListAppend implements Model<PersistentList> {
     Value next = state.next(elements);
     return List.of(it -> it.function() == Function.APPEND && it.in().equals(next));
   }
-
-  @Override
-  public boolean supports(Function function) {
-    return function == Function.GET || function == Function.APPEND;
-  }
-
-  @Override
-  public String describe(PersistentList state) {
-    return state.toString();
-  }
 }

@@ -2,7 +2,6 @@ package io.raftctl.linearizability.model;
 
 import io.raftctl.linearizability.Model;
 import io.raftctl.linearizability.Operation;
-import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Operation.Result;
 import io.raftctl.linearizability.Value;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +38,6 @@ final class Lock implements Model<String> {
   @Override
   public boolean isRead(Operation operation) {
     return operation.result() == Result.REFUSED;
-  }
-
-  @Override
-  public boolean supports(Function function) {
-    return function == Function.LOCK || function == Function.UNLOCK;
   }
 
   @Override

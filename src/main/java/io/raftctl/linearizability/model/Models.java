@@ -5,6 +5,7 @@ import io.raftctl.linearizability.Operation.Function;
 import io.raftctl.linearizability.Value;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -13,17 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// The kinds of objects that histories can have.
 public enum Models {
   /// A value with `get`, `put`, `cas` and `incr`; initially none.
-  REGISTER,
-
+  REGISTER(Function.GET, Function.PUT, Function.CAS, Function.INCR),
   /// A register that also has `append`, which extends its text.
-  KV,
-
+  KV(Function.GET, Function.PUT, Function.CAS, Function.INCR, Function.APPEND),
   /// A list with `append` and `get`.
-  APPEND,
+  APPEND(Function.GET, Function.APPEND),
+  LOCK(Function.LOCK, Function.UNLOCK),
+  QUEUE(Function.ENQUEUE, Function.DEQUEUE);
 
-  LOCK,
+  @SuppressWarnings("ImmutableEnumChecker") // List.of() is immutable.
+  private final List<Function> functions;
 
-  QUEUE;
+  Models(Function... functions) {
+    this.functions = List.of(functions);
+  }
 
   /// The model of an object that is initially empty.
   public Model<?> model() {
@@ -46,7 +50,7 @@ public enum Models {
   }
 
   public boolean supports(Function function) {
-    return model().supports(function) && (this != REGISTER || function != Function.APPEND);
+    return functions.contains(function);
   }
 
   /// The model's name on the command line.
@@ -68,7 +72,7 @@ public enum Models {
   /// @param lists whether reads answer lists
   public static @Nullable Models fit(Set<Function> functions, boolean lists) {
     return Arrays.stream(values())
-        .filter(model -> functions.stream().allMatch(model::supports))
+        .filter(model -> model.functions.containsAll(functions))
         .min(Comparator.comparing(model -> (model == APPEND) != lists))
         .orElse(null);
   }

@@ -119,14 +119,4 @@ final class Queue implements Model<List<Value>> {
   public long bytes(List<Value> state) {
     return 4L * state.size();
   }
-
-  @Override
-  public boolean supports(Function function) {
-    return function == Function.ENQUEUE || function == Function.DEQUEUE;
-  }
-
-  @Override
-  public String describe(List<Value> state) {
-    return state.toString();
-  }
 }
