@@ -26,8 +26,6 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.ASN1Encodable;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -59,6 +57,9 @@ public final class CertificateAuthority {
 
   private static final int SERIAL_BITS = 120;
 
+  /// A reader of a certificate must not ignore a critical extension.
+  private static final boolean CRITICAL = true;
+
   private final Path folder;
   private final X509Certificate certificate;
   private final PrivateKey key;
@@ -86,11 +87,11 @@ public final class CertificateAuthority {
     }
     KeyPair keys = newKeys();
     X500Name name = name("raftctl authority of " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
-    List<Extended> extensions =
+    KeyUsage usage = new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign);
+    List<Extension> extensions =
         List.of(
-            new Extended(Extension.basicConstraints, new BasicConstraints(0)),
-            new Extended(
-                Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)));
+            Extension.create(Extension.basicConstraints, CRITICAL, new BasicConstraints(0)),
+            Extension.create(Extension.keyUsage, CRITICAL, usage));
     byte[] signed = sign(name, keys, name, keys, extensions, valid);
     write(folder, NAME, signed, keys.getPrivate());
     return open(folder);
@@ -114,9 +115,6 @@ public final class CertificateAuthority {
         "the key in %s does not belong to a certificate in %s".formatted(key, certificates));
   }
 
-  /// One extension of a certificate. Only basic constraints and key usage are critical.
-  private record Extended(ASN1ObjectIdentifier id, ASN1Encodable value) {}
-
   /// Issues a certificate with a new key, and replaces an earlier one.
   ///
   /// @param file the name of the two files, without their ending
@@ -126,21 +124,17 @@ public final class CertificateAuthority {
     List<GeneralName> alternatives = new ArrayList<>();
     names.uris().forEach(it -> alternatives.add(uri(it)));
     names.hosts().forEach(it -> alternatives.add(host(it)));
-    List<Extended> extensions =
+    GeneralNames holder = new GeneralNames(alternatives.toArray(GeneralName[]::new));
+    KeyPurposeId[] purposes =
+        names.clients().isEmpty()
+            ? new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}
+            : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+    List<Extension> extensions =
         List.of(
-            new Extended(Extension.basicConstraints, new BasicConstraints(false)),
-            new Extended(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature)),
-            new Extended(
-                Extension.extendedKeyUsage,
-                new ExtendedKeyUsage(
-                    names.clients().isEmpty()
-                        ? new KeyPurposeId[] {
-                          KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
-                        }
-                        : new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth})),
-            new Extended(
-                Extension.subjectAlternativeName,
-                new GeneralNames(alternatives.toArray(GeneralName[]::new))));
+            Extension.create(Extension.basicConstraints, CRITICAL, new BasicConstraints(false)),
+            Extension.create(Extension.keyUsage, CRITICAL, new KeyUsage(KeyUsage.digitalSignature)),
+            Extension.create(Extension.extendedKeyUsage, !CRITICAL, new ExtendedKeyUsage(purposes)),
+            Extension.create(Extension.subjectAlternativeName, !CRITICAL, holder));
     X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     KeyPair own = new KeyPair(certificate.getPublicKey(), key);
     write(folder, file, sign(name(file), keys, issuer, own, extensions, valid), keys.getPrivate());
@@ -177,7 +171,7 @@ public final class CertificateAuthority {
       KeyPair certified,
       X500Name issuer,
       KeyPair signer,
-      List<Extended> extensions,
+      List<Extension> extensions,
       Duration valid)
       throws IOException {
     Instant now = Instant.now();
@@ -190,11 +184,8 @@ public final class CertificateAuthority {
             subject,
             certified.getPublic());
     try {
-      for (Extended extension : extensions) {
-        boolean critical =
-            extension.id.equals(Extension.basicConstraints)
-                || extension.id.equals(Extension.keyUsage);
-        builder.addExtension(extension.id, critical, extension.value);
+      for (Extension extension : extensions) {
+        builder.addExtension(extension);
       }
       JcaX509ExtensionUtils ids = new JcaX509ExtensionUtils();
       builder.addExtension(
