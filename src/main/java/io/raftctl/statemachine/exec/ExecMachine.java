@@ -44,7 +44,7 @@ public final class ExecMachine implements ExternalMachine {
   private volatile @Nullable Program begun;
 
   private volatile @Nullable Program program;
-  private volatile ProgramFeatures features = ProgramFeatures.NONE;
+  private volatile JsonlDialect.Features features = new JsonlDialect.Features(false, false);
   private volatile boolean greeted;
   private volatile boolean closed;
 

@@ -21,18 +21,22 @@ final class JsonlDialect {
   private static final Reply NO_TEXT =
       Reply.no("the program has run it, and its reply is not valid Unicode and not kept");
 
+  /// The optional features that a program reports.
+  ///
+  /// @param queries whether it answers reads
+  /// @param snapshots whether it can save and restore its state
+  record Features(boolean queries, boolean snapshots) {}
+
   private JsonlDialect() {}
 
   /// Determines the features of a program that has just started.
-  static ProgramFeatures greet(Program program, ExecSettings settings)
-      throws ProgramEndedException {
+  static Features greet(Program program, ExecSettings settings) throws ProgramEndedException {
     JsonStringWriter hello = message("hello").value("version", VERSION);
     JsonObject answer = ask(program, hello.value("node", settings.node()));
     if (answer.getInt("version", 0) != VERSION) {
       throw new ProgramEndedException("its answer to hello must have \"version\":" + VERSION);
     }
-    return new ProgramFeatures(
-        answer.getBoolean("queries", false), answer.getBoolean("snapshots", false));
+    return new Features(answer.getBoolean("queries", false), answer.getBoolean("snapshots", false));
   }
 
   static Reply apply(Program program, long term, long index, byte[] command)

@@ -51,15 +51,10 @@ final class ProgramErrorLog {
     }
     lines++;
     if (lines <= LINES_A_SECOND_MAX) {
-      log.accept("program: " + printable(line));
+      // Control characters could affect a terminal that shows the log.
+      log.accept("program: " + line.replaceAll("\\p{Cntrl}", " "));
     } else if (lines == LINES_A_SECOND_MAX + 1) {
       log.accept("program: (too many lines; the rest of this second is not kept)");
     }
-  }
-
-  /// Replaces control characters by spaces, because they could affect a terminal that shows the
-  /// log.
-  private static String printable(String line) {
-    return line.replaceAll("\\p{Cntrl}", " ");
   }
 }
