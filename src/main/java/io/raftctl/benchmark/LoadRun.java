@@ -18,16 +18,7 @@ import java.util.function.Supplier;
 /// The latencies include those of requests in flight at the end of the measured time, so that a
 /// stall at the end shows.
 public final class LoadRun {
-  private final Load load;
-  private final Supplier<Duration> nodesCpu;
-  private final List<ClosedLoop> loops = new ArrayList<>();
-  private final LoadProgress progress;
-
-  private LoadRun(Load load, Supplier<Duration> nodesCpu) {
-    this.load = load;
-    this.nodesCpu = nodesCpu;
-    this.progress = new LoadProgress(load.readsPercent() == 0 ? 0 : load.keys());
-  }
+  private LoadRun() {}
 
   /// Runs the load to its end.
   ///
@@ -51,29 +42,28 @@ public final class LoadRun {
         case Outcome.NotApplied refused -> throw new ClusterException(refused.problem());
         case Outcome.Indeterminate unknown -> throw new ClusterException(unknown.problem());
       }
-      List<Connection> connections = clients.stream().map(Connection::of).toList();
-      return new LoadRun(load, nodesCpu).over(connections);
+      return over(load, clients.stream().map(Connection::of).toList(), nodesCpu);
     } finally {
       clients.forEach(StreamClient::close);
     }
   }
 
-  /// Runs the load over existing connections.
-  static LoadResult over(Load load, List<Connection> connections) throws InterruptedException {
-    return new LoadRun(load, () -> Duration.ZERO).over(connections);
-  }
-
-  /// When this method ends, the clients send no further requests. Otherwise the connections could
-  /// not be closed.
-  private LoadResult over(List<Connection> connections) throws InterruptedException {
+  /// Runs the load over existing connections. When this method ends, the clients send no further
+  /// requests. Otherwise the connections could not be closed.
+  static LoadResult over(Load load, List<Connection> connections, Supplier<Duration> nodesCpu)
+      throws InterruptedException {
+    LoadProgress progress = new LoadProgress(load.readsPercent() == 0 ? 0 : load.keys());
     try {
-      return measure(connections);
+      return measure(load, connections, progress, nodesCpu);
     } finally {
       progress.end();
     }
   }
 
-  private LoadResult measure(List<Connection> connections) throws InterruptedException {
+  private static LoadResult measure(
+      Load load, List<Connection> connections, LoadProgress progress, Supplier<Duration> nodesCpu)
+      throws InterruptedException {
+    List<ClosedLoop> loops = new ArrayList<>();
     int count = connections.size();
     for (int i = 0; i < count; i++) {
       int clients = load.clients() / count + (i < load.clients() % count ? 1 : 0);
