@@ -6,17 +6,14 @@ import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.torture.nemesis.Repeater;
 
-/// A local cluster that already runs and keeps running. At the end all nodes are started and all
-/// faults are healed. The keys of the run are deleted, unless a round did not pass or a signal ends
-/// this process.
+/// A local cluster that already runs and keeps running. At the end all nodes are started, and
+/// [Cleanup] heals the faults and deletes the keys of the run.
 public final class ExistingCluster extends LocalTarget {
   /// A failure at the shutdown of this process is not reported, because 'raftctl local-cluster
   /// attach' shows stopped nodes.
-  private final Healing healing = new Healing(this::heal, _ -> {});
+  private final Cleanup cleanup = new Cleanup(this::heal, _ -> {});
 
   private final Repeater repeater;
-
-  private boolean kept;
 
   /// @param cluster a detached cluster
   /// @param run makes the keys of this run unique
@@ -28,25 +25,23 @@ public final class ExistingCluster extends LocalTarget {
   ExistingCluster(LocalCluster cluster, String run, Repeater repeater) {
     super(cluster, "torture-" + run + "-");
     this.repeater = repeater;
-    healing.prepare();
+    cleanup.prepare();
   }
 
   @Override
   public Evidence keep() throws ClusterException {
-    kept = true;
+    cleanup.keepKeys();
     return super.keep();
   }
 
   @Override
   public boolean ending() {
-    return healing.ending();
+    return cleanup.ending();
   }
 
   @Override
   public void close() throws ClusterException {
-    if (healing.finish() && !kept) {
-      RunKeys.deleteAll(endpoints(), prefix());
-    }
+    cleanup.finish(this::endpoints, prefix());
   }
 
   /// Restores all nodes and links. If a node cannot be restored, the others still are.

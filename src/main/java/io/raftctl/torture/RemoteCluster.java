@@ -134,8 +134,8 @@ final class RemoteCluster {
     for (int i = 0; i < voters.size() && voters.size() > 1; i++) {
       String id = voters.get(i);
       String other = voters.get((i + 1) % voters.size());
-      BlockedLinks _ =
-          new AdminClient(Endpoints.parse(address(id), "-e"), TIMEOUT).setLink(id, other, false);
+      Endpoints node = Endpoints.parse(Objects.requireNonNull(addresses.get(id), id), "-e");
+      BlockedLinks _ = new AdminClient(node, TIMEOUT).setLink(id, other, false);
     }
   }
 
@@ -182,9 +182,5 @@ final class RemoteCluster {
           "give the --http addresses of all voters");
     }
     return id;
-  }
-
-  private String address(String id) {
-    return Objects.requireNonNull(addresses.get(id), id);
   }
 }

@@ -25,9 +25,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster whose nodes run elsewhere and may serve other clients meanwhile. At the end all faults
-/// of the run are healed. The keys of the run are deleted, unless a round did not pass or a signal
-/// ends this process.
+/// A cluster whose nodes run elsewhere and may serve other clients meanwhile. At the end [Cleanup]
+/// heals the faults and deletes the keys of the run.
 public final class RemoteTarget implements Target {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -38,8 +37,7 @@ public final class RemoteTarget implements Target {
   private final Path folder;
   private final RepeatedLinks links;
   private final Gate gate = new Gate();
-  private final Healing healing;
-  private volatile boolean kept;
+  private final Cleanup cleanup;
 
   /// The user's settings for a remote cluster.
   ///
@@ -60,7 +58,7 @@ public final class RemoteTarget implements Target {
     this.run = run;
     this.folder = folder;
     this.links = new RepeatedLinks(new ClusterLinks(cluster.addresses()), Repeater.USUAL);
-    this.healing = new Healing(this::heal, unhealed);
+    this.cleanup = new Cleanup(this::heal, unhealed);
   }
 
   /// Checks the cluster and connects to it, without injecting any fault.
@@ -86,7 +84,7 @@ public final class RemoteTarget implements Target {
             : new TreeMap<>();
     RemoteTarget target = new RemoteTarget(cluster, machines, run, location.folder(), unhealed);
     target.requireStore();
-    target.healing.prepare();
+    target.cleanup.prepare();
     return target;
   }
 
@@ -157,12 +155,12 @@ public final class RemoteTarget implements Target {
 
   @Override
   public boolean ending() {
-    return healing.ending();
+    return cleanup.ending();
   }
 
   @Override
   public Evidence keep() {
-    kept = true;
+    cleanup.keepKeys();
     return new Evidence(
         folder.resolve("raftctl-torture-" + run),
         "the keys %s… are kept; data and logs are on the machines of the nodes"
@@ -171,9 +169,7 @@ public final class RemoteTarget implements Target {
 
   @Override
   public void close() throws ClusterException {
-    if (healing.finish() && !kept) {
-      RunKeys.deleteAll(endpoints, prefix());
-    }
+    cleanup.finish(this::endpoints, prefix());
   }
 
   private void heal() throws ClusterException {

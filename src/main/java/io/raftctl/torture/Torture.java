@@ -214,10 +214,7 @@ public final class Torture {
       checker.resolve(counter);
     }
     requireAgreement();
-    Optional<String> broken = checker.violation();
-    if (broken.isEmpty()) {
-      broken = workers.broken();
-    }
+    Optional<String> broken = checker.violation().or(workers::broken);
     if (broken.isEmpty() && checker.difference(workers.keys()).isPresent()) {
       // A command that timed out at its client may have been applied just now. A difference that
       // remains once the nodes agree again is permanent.

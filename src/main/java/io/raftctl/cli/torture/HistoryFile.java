@@ -3,6 +3,7 @@ package io.raftctl.cli.torture;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.FileErrors;
 import io.raftctl.linearizability.History;
+import io.raftctl.linearizability.Operation;
 import io.raftctl.linearizability.format.HistoryLines;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -11,8 +12,6 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A history file, to which each round is appended. After an error, nothing more is written.
@@ -32,14 +31,12 @@ final class HistoryFile implements AutoCloseable {
     if (error != null) {
       return;
     }
-    List<String> lines =
-        Stream.concat(
-                history.operations().stream().map(HistoryLines::line),
-                history.faults().stream().map(HistoryLines::line))
-            .toList();
     try {
-      for (String line : lines) {
-        file.write(line + "\n");
+      for (Operation operation : history.operations()) {
+        file.write(HistoryLines.line(operation) + "\n");
+      }
+      for (History.FaultPeriod fault : history.faults()) {
+        file.write(HistoryLines.line(fault) + "\n");
       }
       file.flush();
     } catch (IOException e) {

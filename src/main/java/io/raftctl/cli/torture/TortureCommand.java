@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -293,7 +294,7 @@ public final class TortureCommand extends Subcommand {
     if (words != null) {
       return Fault.parse(words);
     }
-    return Fault.parse(Fault.words()).stream()
+    return Stream.of(Fault.values())
         .filter(fault -> cluster.getValue() == null || fault != Fault.MEMBERSHIP)
         .toList();
   }

@@ -40,57 +40,42 @@ record MachineNemesis(
 
   private static final String FILLER = "x".repeat(64 << 10);
 
+  /// Starts a fault of one node.
+  @FunctionalInterface
+  private interface Injector {
+    void inject(MachineFaultsClient machine) throws ClusterException;
+  }
+
   Injection slow() throws ClusterException, InterruptedException {
     List<MachineFaultsClient> those = minority();
     Duration by = Duration.ofMillis(random.nextInt(SLOW_MILLIS_MIN, SLOW_MILLIS_MAX));
-    LongSupplier slowed = effectsFromNow(those, FaultEffects::syncsSlowed);
-    for (MachineFaultsClient machine : those) {
-      gate.pass(() -> Repeater.USUAL.send(() -> machine.slowSync(by)));
-    }
-    targets.waitRandomTime();
-    heal(those);
-    return new Injection(
-        "slowed syncs of %s by %d ms".formatted(names(those), by.toMillis()), slowed.getAsLong());
+    LongSupplier slowed = inject(those, it -> it.slowSync(by), FaultEffects::syncsSlowed);
+    return end(those, "slowed syncs of %s by %d ms".formatted(names(those), by.toMillis()), slowed);
   }
 
   Injection full() throws ClusterException, InterruptedException {
     List<MachineFaultsClient> those = minority();
-    LongSupplier refused = effectsFromNow(those, FaultEffects::writesRefused);
-    for (MachineFaultsClient machine : those) {
-      gate.pass(() -> Repeater.USUAL.send(machine::fillDisk));
-    }
+    LongSupplier refused =
+        inject(those, MachineFaultsClient::fillDisk, FaultEffects::writesRefused);
     ClusterClient client = new ClusterClient(endpoints, Duration.ofSeconds(5));
     for (int i = 0; i < FILLERS; i++) {
       var _ = client.submit("put " + key + " " + FILLER); // May fail.
     }
-    targets.waitRandomTime();
-    heal(those);
-    return new Injection("filled the disk of " + names(those), refused.getAsLong());
+    return end(those, "filled the disk of " + names(those), refused);
   }
 
   Injection clock() throws ClusterException, InterruptedException {
     List<MachineFaultsClient> those = minority();
-    LongSupplier readWrong = effectsFromNow(those, FaultEffects::clockReadWrong);
-    String action;
     if (random.nextBoolean()) {
       Duration by = Duration.ofMillis(1 + random.nextInt(JUMP_MILLIS_MAX));
-      for (MachineFaultsClient machine : those) {
-        gate.pass(() -> Repeater.USUAL.send(() -> jump(machine, by)));
-      }
-      action = "moved the clock of %s ahead by %d ms".formatted(names(those), by.toMillis());
-    } else {
-      double rate =
-          random.nextBoolean()
-              ? 0.25 + random.nextInt(50) / 100.0
-              : 1.5 + random.nextInt(30) / 10.0;
-      for (MachineFaultsClient machine : those) {
-        gate.pass(() -> Repeater.USUAL.send(() -> machine.driftClock(rate)));
-      }
-      action = "ran the clock of %s at %.2f times its speed".formatted(names(those), rate);
+      String action = "moved the clock of %s ahead by %d ms".formatted(names(those), by.toMillis());
+      return end(those, action, inject(those, it -> jump(it, by), FaultEffects::clockReadWrong));
     }
-    targets.waitRandomTime();
-    heal(those);
-    return new Injection(action, readWrong.getAsLong());
+    double rate =
+        random.nextBoolean() ? 0.25 + random.nextInt(50) / 100.0 : 1.5 + random.nextInt(30) / 10.0;
+    String action = "ran the clock of %s at %.2f times its speed".formatted(names(those), rate);
+    return end(
+        those, action, inject(those, it -> it.driftClock(rate), FaultEffects::clockReadWrong));
   }
 
   /// If the clock may have jumped, the request has succeeded: another one could make it jump again.
@@ -112,10 +97,11 @@ record MachineNemesis(
     return TargetNodes.names(machines.stream().map(MachineFaultsClient::id).toList());
   }
 
-  /// Ends all faults of the nodes. A node may be too busy to answer at once, and its faults must
-  /// not last into the next round.
-  private static void heal(List<MachineFaultsClient> machines)
+  /// Waits for the duration of a fault, and then ends all faults of the nodes. A node may be too
+  /// busy to answer at once, and its faults must not last into the next round.
+  private Injection end(List<MachineFaultsClient> machines, String action, LongSupplier effects)
       throws ClusterException, InterruptedException {
+    targets.waitRandomTime();
     List<MachineFaultsClient> left = new ArrayList<>(machines);
     if (!Polling.until(
         HEAL_TIME,
@@ -125,15 +111,20 @@ record MachineNemesis(
         })) {
       throw MachineFaultsClient.unhealed(left.stream().map(MachineFaultsClient::id).toList());
     }
+    return new Injection(action, effects.getAsLong());
   }
 
-  /// Counts how often a fault takes effect from now on. A node that does not answer now or later
+  /// Starts a fault, and returns a counter of its effects. A node that does not answer now or later
   /// counts as 0.
-  private static LongSupplier effectsFromNow(
-      List<MachineFaultsClient> machines, ToLongFunction<FaultEffects> what) {
+  private LongSupplier inject(
+      List<MachineFaultsClient> machines, Injector injector, ToLongFunction<FaultEffects> what)
+      throws ClusterException {
     Map<MachineFaultsClient, Long> before = new LinkedHashMap<>();
     for (MachineFaultsClient machine : machines) {
       machine.effects().ifPresent(now -> before.put(machine, what.applyAsLong(now)));
+    }
+    for (MachineFaultsClient machine : machines) {
+      gate.pass(() -> Repeater.USUAL.send(() -> injector.inject(machine)));
     }
     return () -> {
       long effects = 0;

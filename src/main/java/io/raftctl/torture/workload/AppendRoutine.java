@@ -38,17 +38,7 @@ final class AppendRoutine extends Routine {
   /// Reads a list and records it. A missing key is recorded as an empty list. The checker rejects
   /// such a history, because each list begins with an item.
   private RecordingClient.Reply read(String key) throws InterruptedException {
-    long call = client.now();
-    RecordingClient.Reply list = client.read(key);
-    Value out =
-        switch (list.result()) {
-          case DONE -> Value.of(items(list.reply()));
-          case REFUSED -> Value.of(List.of());
-          case FAILED, UNKNOWN -> Value.ABSENT;
-        };
-    Result result = list.answered() ? Result.DONE : Result.FAILED;
-    client.record(Function.GET, key, Value.ABSENT, out, call, result);
-    return list;
+    return client.get(key, list -> Value.of(items(list)), Value.of(List.of()));
   }
 
   private void append(String key) throws InterruptedException {

@@ -103,11 +103,6 @@ final class RecordingClient implements AutoCloseable {
     return Reply.of(ask(command, false));
   }
 
-  /// Reads a key without recording it.
-  Reply read(String key) throws InterruptedException {
-    return Reply.of(ask("get " + key, true));
-  }
-
   /// Submits a command without recording it. If no answer comes, asks for the outcome, and cancels
   /// the command if it has not been applied. The result is unknown only if that request fails or
   /// the cluster no longer knows the outcome.
@@ -129,18 +124,28 @@ final class RecordingClient implements AutoCloseable {
     return Reply.of(outcome);
   }
 
+  /// Reads a register and records it.
+  Reply get(String key) throws InterruptedException {
+    return get(key, Value::of, Value.NIL);
+  }
+
   /// Reads a key and records it. A read without an answer is recorded as failed, since it changes
   /// nothing.
-  Reply get(String key) throws InterruptedException {
+  ///
+  /// @param parser converts the key's text to the recorded value
+  /// @param missing the recorded value of a missing key
+  Reply get(String key, java.util.function.Function<String, Value> parser, Value missing)
+      throws InterruptedException {
     long call = now();
-    Reply reply = read(key);
-    switch (reply.result) {
-      case DONE ->
-          record(Function.GET, key, Value.ABSENT, Value.of(reply.reply), call, Result.DONE);
-      case REFUSED -> record(Function.GET, key, Value.ABSENT, Value.NIL, call, Result.DONE);
-      case FAILED, UNKNOWN ->
-          record(Function.GET, key, Value.ABSENT, Value.ABSENT, call, Result.FAILED);
-    }
+    Reply reply = Reply.of(ask("get " + key, true));
+    Value out =
+        switch (reply.result) {
+          case DONE -> parser.apply(reply.reply);
+          case REFUSED -> missing;
+          case FAILED, UNKNOWN -> Value.ABSENT;
+        };
+    record(
+        Function.GET, key, Value.ABSENT, out, call, reply.answered() ? Result.DONE : Result.FAILED);
     return reply;
   }
 
