@@ -72,9 +72,11 @@ class HostAddressesTest {
           return !names.of("a").isEmpty();
         });
 
+    Await.until("the slow one has begun", () -> hangingLookUps.get() > 0);
+    assertThat(hangingLookUps).as("it was not repeated").hasValue(1);
+
     answers.countDown();
     names.ask(List.of("slow"), LONG);
     assertThat(names.of("slow")).containsExactly(InetAddress.ofLiteral("10.0.0.2"));
-    assertThat(hangingLookUps).as("it was not repeated").hasValue(1);
   }
 }
