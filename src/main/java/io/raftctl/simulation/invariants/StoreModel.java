@@ -1,5 +1,7 @@
 package io.raftctl.simulation.invariants;
 
+import static io.raftctl.store.keyspace.StoreException.require;
+
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
@@ -133,12 +135,6 @@ final class StoreModel {
     commit();
     bytesMax = LONG_HISTORY_BYTES;
     return result;
-  }
-
-  private static void require(boolean holds, Code refusal) throws StoreException {
-    if (!holds) {
-      throw new StoreException(refusal);
-    }
   }
 
   /// The revision that the current request has so far.

@@ -1,5 +1,7 @@
 package io.raftctl.store.keyspace;
 
+import static io.raftctl.store.keyspace.StoreException.require;
+
 import io.raftctl.store.keyspace.StoreException.Code;
 import java.util.List;
 import java.util.Set;
@@ -62,12 +64,6 @@ public final class RequestRules {
 
   private static void requireKey(Bytes key) throws StoreException {
     require(!key.isEmpty(), Code.EMPTY_KEY);
-  }
-
-  private static void require(boolean satisfied, Code code) throws StoreException {
-    if (!satisfied) {
-      throw new StoreException(code);
-    }
   }
 
   /// The keys that a list of operations changes.

@@ -169,7 +169,7 @@ public final class ResultFormat {
               revision, FieldFormat.list(in, FieldFormat::pair), in.readLong(), in.readBoolean());
       case PUT -> {
         List<KeyValue> previous = FieldFormat.list(in, FieldFormat::pair);
-        yield new Result.Put(revision, first(previous));
+        yield new Result.Put(revision, previous.isEmpty() ? null : previous.getFirst());
       }
       case DELETE ->
           new Result.DeleteRange(revision, in.readLong(), FieldFormat.list(in, FieldFormat::pair));
@@ -182,9 +182,5 @@ public final class ResultFormat {
       case TIMES -> new Result.LeaseTimes(revision);
       default -> throw new IOException("it has the unknown kind " + kind);
     };
-  }
-
-  private static @Nullable KeyValue first(List<KeyValue> pairs) {
-    return pairs.isEmpty() ? null : pairs.getFirst();
   }
 }

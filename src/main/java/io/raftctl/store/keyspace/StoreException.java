@@ -57,4 +57,11 @@ public final class StoreException extends Exception {
   public Code code() {
     return code;
   }
+
+  /// Refuses a request with this code unless the condition holds.
+  public static void require(boolean holds, Code code) throws StoreException {
+    if (!holds) {
+      throw new StoreException(code);
+    }
+  }
 }

@@ -1,5 +1,7 @@
 package io.raftctl.store.keyspace;
 
+import static io.raftctl.store.keyspace.StoreException.require;
+
 import io.raftctl.store.keyspace.StoreException.Code;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -89,15 +91,13 @@ final class Update {
   }
 
   private void requireKey(Request.Put put) throws StoreException {
-    if ((put.ignoreValue() || put.ignoreLease()) && !pairs.containsKey(put.key())) {
-      throw new StoreException(Code.KEY_NOT_FOUND);
-    }
+    require(
+        !(put.ignoreValue() || put.ignoreLease()) || pairs.containsKey(put.key()),
+        Code.KEY_NOT_FOUND);
   }
 
   private void requireLease(Request.Put put) throws StoreException {
-    if (put.lease() != 0 && !leases.containsKey(put.lease())) {
-      throw new StoreException(Code.LEASE_NOT_FOUND);
-    }
+    require(put.lease() == 0 || leases.containsKey(put.lease()), Code.LEASE_NOT_FOUND);
   }
 
   /// A transaction reports missing keys and leases first, and then revisions that cannot be read,
@@ -188,15 +188,9 @@ final class Update {
   }
 
   private Result.LeaseGrant grant(Request.LeaseGrant grant) throws StoreException {
-    if (grant.id() == 0) {
-      throw new StoreException(Code.LEASE_NOT_FOUND);
-    }
-    if (grant.ttlSeconds() > Lease.TTL_SECONDS_MAX) {
-      throw new StoreException(Code.LEASE_TTL_TOO_LARGE);
-    }
-    if (leases.containsKey(grant.id())) {
-      throw new StoreException(Code.LEASE_EXISTS);
-    }
+    require(grant.id() != 0, Code.LEASE_NOT_FOUND);
+    require(grant.ttlSeconds() <= Lease.TTL_SECONDS_MAX, Code.LEASE_TTL_TOO_LARGE);
+    require(!leases.containsKey(grant.id()), Code.LEASE_EXISTS);
     long ttlSeconds = Math.max(Lease.TTL_SECONDS_MIN, grant.ttlSeconds());
     Lease lease = Lease.granted(grant.id(), ttlSeconds);
     leases = leases.plus(lease.id(), lease);
