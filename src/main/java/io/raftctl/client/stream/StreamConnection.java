@@ -132,26 +132,23 @@ final class StreamConnection {
     channel.shutdownNow();
   }
 
+  /// Events after [#close] are dropped.
   private void onLoop(Runnable event) {
-    if (loop.inEventLoop()) {
+    if (!loop.inEventLoop()) {
+      loop.execute(() -> onLoop(event));
+    } else if (!closed) {
       event.run();
-    } else {
-      loop.execute(event);
     }
   }
 
   private void closed(String reason) {
-    if (!closed) {
-      close();
-      listener.onClosed(reason);
-    }
+    close();
+    listener.onClosed(reason);
   }
 
   private void refused(Problem refusal) {
-    if (!closed) {
-      close();
-      listener.onRefused(refusal);
-    }
+    close();
+    listener.onRefused(refusal);
   }
 
   /// Earlier releases send the hint only as a part of the description.
@@ -171,21 +168,13 @@ final class StreamConnection {
     }
 
     private void ready() {
-      if (!closed) {
-        setUpNanos = setUpNanos < 0 ? System.nanoTime() - openedNanos : setUpNanos;
-        listener.onReady();
-      }
+      setUpNanos = setUpNanos < 0 ? System.nanoTime() - openedNanos : setUpNanos;
+      listener.onReady();
     }
 
     @Override
     public void onNext(OutcomeBatch outcomes) {
-      onLoop(() -> take(outcomes));
-    }
-
-    private void take(OutcomeBatch outcomes) {
-      if (!closed) {
-        listener.onOutcomes(outcomes);
-      }
+      onLoop(() -> listener.onOutcomes(outcomes));
     }
 
     @Override
