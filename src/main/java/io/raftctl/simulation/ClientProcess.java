@@ -81,13 +81,9 @@ final class ClientProcess {
 
   /// A random node, which runs if any does.
   SimulatedNode anyNode() {
-    List<SimulatedNode> running = machines().stream().filter(SimulatedNode::running).toList();
-    List<SimulatedNode> choice = running.isEmpty() ? machines() : running;
+    List<SimulatedNode> running = world.machines().stream().filter(SimulatedNode::running).toList();
+    List<SimulatedNode> choice = running.isEmpty() ? world.machines() : running;
     return choice.get(random.nextInt(choice.size()));
-  }
-
-  private List<SimulatedNode> machines() {
-    return world.nodes().stream().map(world::node).toList();
   }
 
   /// Whether messages get to a node and back.
@@ -106,7 +102,7 @@ final class ClientProcess {
   @Nullable SimulatedNode furthest(List<Address> avoided) {
     SimulatedNode furthest = null;
     long most = Long.MIN_VALUE;
-    for (SimulatedNode node : machines()) {
+    for (SimulatedNode node : world.machines()) {
       NodeReport status = status(node);
       if (status != null) {
         long rank = avoided.contains(node.address()) ? -1 : status.commitIndex();
@@ -174,45 +170,38 @@ final class ClientProcess {
   /// Finds the leader and calls it, and repeats this until the call is answered or given up.
   <A> void callLeader(Retries.Kind kind, Call<A> call, Consumer<A> done, Consumer<Problem> failed) {
     Retries retries = new Retries(kind, timeout, nanos() + timeout.toNanos(), 0);
-    new LeaderCall<>(retries, call, done, failed).perform(retries.begin(null, nanos()));
+    perform(retries.begin(null, nanos()), retries, call, done, failed);
   }
 
-  private final class LeaderCall<A> {
-    private final Retries retries;
-    private final Call<A> call;
-    private final Consumer<A> done;
-    private final Consumer<Problem> failed;
-
-    LeaderCall(Retries retries, Call<A> call, Consumer<A> done, Consumer<Problem> failed) {
-      this.retries = retries;
-      this.call = call;
-      this.done = done;
-      this.failed = failed;
-    }
-
-    void perform(Retries.Step step) {
-      switch (step) {
-        case Retries.Search(String cluster) ->
-            search(cluster, result -> perform(retries.searched(result, nanos())));
-        case Retries.Send(LeaderSearch.Found to, long deadlineNanos) -> {
-          session.learn(to.commitIndex());
-          SimulatedNode node = world.at(to.node());
-          if (node == null) { // It has moved.
-            perform(retries.failed(REFUSED, nanos()));
-          } else {
-            Duration limit = Duration.ofNanos(deadlineNanos - nanos());
-            call.to(node, limit, done, failure -> perform(retries.failed(failure, nanos())));
-          }
+  /// Performs one step of a call to the leader, and plans the next one.
+  private <A> void perform(
+      Retries.Step step,
+      Retries retries,
+      Call<A> call,
+      Consumer<A> done,
+      Consumer<Problem> failed) {
+    Consumer<Retries.Step> next = it -> perform(it, retries, call, done, failed);
+    switch (step) {
+      case Retries.Search(String cluster) ->
+          search(cluster, result -> next.accept(retries.searched(result, nanos())));
+      case Retries.Send(LeaderSearch.Found to, long deadlineNanos) -> {
+        session.learn(to.commitIndex());
+        SimulatedNode node = world.at(to.node());
+        if (node == null) { // It has moved.
+          next.accept(retries.failed(REFUSED, nanos()));
+        } else {
+          Duration limit = Duration.ofNanos(deadlineNanos - nanos());
+          call.to(node, limit, done, failure -> next.accept(retries.failed(failure, nanos())));
         }
-        case Retries.Pause(Duration time) -> after(time, () -> perform(retries.paused(nanos())));
-        case Retries.GiveUp(Problem problem) -> failed.accept(problem);
       }
+      case Retries.Pause(Duration time) -> after(time, () -> next.accept(retries.paused(nanos())));
+      case Retries.GiveUp(Problem problem) -> failed.accept(problem);
     }
   }
 
   /// Asks all nodes for their status. They answer in a random order, at the same time.
   private void search(String cluster, Consumer<LeaderSearch.Result> done) {
-    List<SimulatedNode> rest = new ArrayList<>(machines());
+    List<SimulatedNode> rest = new ArrayList<>(world.machines());
     LeaderSearch search =
         new LeaderSearch(rest.stream().map(SimulatedNode::address).toList(), cluster);
     while (!search.isOver() && !rest.isEmpty()) {

@@ -7,6 +7,7 @@ import io.raftctl.simulation.coverage.Coverage;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.simulation.invariants.Violation;
+import io.raftctl.simulation.script.Action.DiskFault;
 import io.raftctl.storage.NoRoomException;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
@@ -19,7 +20,7 @@ import java.util.List;
 /// killed. Writes of the loop stay in memory. The loop continues until it needs a segment that does
 /// not exist: the disk may have created the next one before it hung, but creates no further one.
 final class DiskTrouble {
-  static final long FOR_GOOD = 1L << 50;
+  private static final long FOR_GOOD = 1L << 50;
 
   /// The most election timeouts (the longest possible ones) for which a leader with a hanging disk
   /// may keep its role although others could replace it: one to notice, some for failed attempts.
@@ -76,19 +77,21 @@ final class DiskTrouble {
     leadsSinceMicros = -1;
   }
 
-  /// Makes the node crash during its n-th disk operation from now. A node that is down crashes
-  /// during its next start.
-  void crashAtOperation(int operations) {
-    disk.crashAfter(operations);
-  }
-
-  /// Makes the n-th disk operation from now fail.
-  void failAtOperation(int operations) {
-    disk.failAfter(operations);
+  void inject(DiskFault fault) {
+    switch (fault) {
+      case DiskFault.Full(long bytes) -> fill(bytes);
+      case DiskFault.FullInSnapshot(boolean received, long bytes) ->
+          fillAtSnapshot(received, bytes);
+      case DiskFault.Room _ -> disk.limit(Long.MAX_VALUE);
+      case DiskFault.Crash(int operations) -> disk.crashAfter(operations);
+      case DiskFault.Fail(int operations) -> disk.failAfter(operations);
+      case DiskFault.Hang(long micros) -> hang(micros);
+      case DiskFault.HangForGood _ -> hang(FOR_GOOD);
+    }
   }
 
   /// Limits the disk to this many more bytes.
-  void fill(long bytes) {
+  private void fill(long bytes) {
     world.note(id, "the disk of " + id + " takes " + bytes + " bytes more");
     disk.limit(disk.used() + bytes);
   }
@@ -97,7 +100,7 @@ final class DiskTrouble {
   ///
   /// @param received whether the snapshot must be one that the node receives, not one that it
   ///   writes
-  void fillAtSnapshot(boolean received, long bytes) {
+  private void fillAtSnapshot(boolean received, long bytes) {
     world.note(
         id,
         "the disk of %s takes %d bytes more when a snapshot is %s"
@@ -105,19 +108,15 @@ final class DiskTrouble {
     disk.limitAt(received ? SnapshotStore::isReceived : SnapshotStore::isWritten, bytes);
   }
 
-  void makeRoom() {
-    disk.limit(Long.MAX_VALUE);
-  }
-
   /// Ends all faults except a hang, which lasts until its planned end or until the node is killed.
   void end() {
     disk.crashAfter(SimulatedDisk.NEVER);
     disk.failAfter(SimulatedDisk.NEVER);
-    makeRoom();
+    disk.limit(Long.MAX_VALUE);
   }
 
   /// @param micros the duration, or [#FOR_GOOD]
-  void hang(long micros) {
+  private void hang(long micros) {
     if (hangsForMicros() == 0) {
       String how = micros >= FOR_GOOD ? "until it is killed" : "for " + micros / 1000 + " ms";
       world.note(id, "the disk of " + id + " hangs " + how);

@@ -7,6 +7,7 @@ import io.raftctl.simulation.script.Action;
 import io.raftctl.simulation.script.Action.DiskFault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the actions of a script or of a [FaultSchedule].
@@ -19,12 +20,11 @@ final class FaultInjector {
   /// The current partitions, as recorded in the history.
   private final List<ClientHistory.RecordedFault> cuts = new ArrayList<>();
 
-  FaultInjector(
-      World world, SimulatedNetwork network, List<SimulatedNode> nodes, SimulatedClients workload) {
+  FaultInjector(World world, SimulatedClients workload) {
     this.world = world;
-    this.network = network;
+    this.network = world.network();
     this.workload = workload;
-    membership = new MembershipRequests(world, nodes);
+    membership = new MembershipRequests(world);
   }
 
   /// @return whether the action was possible; if not, nothing has changed
@@ -32,8 +32,9 @@ final class FaultInjector {
     return switch (action) {
       case Action.Kill(NodeId id) -> kill(world.node(id));
       case Action.Start(NodeId id) -> start(world.node(id));
-      case Action.Pause(NodeId id, long micros) -> pause(world.node(id), micros);
-      case Action.Suspend(NodeId id, long micros) -> suspend(world.node(id), micros);
+      case Action.Pause(NodeId id, long micros) -> pause(world.node(id), it -> it.pause(micros));
+      case Action.Suspend(NodeId id, long micros) ->
+          pause(world.node(id), it -> it.suspend(micros));
       case Action.Jump(NodeId id, long micros) -> jump(world.node(id), micros);
       case Action.Cut(LinkCut linkCut) -> done(() -> cut(linkCut));
       case Action.Heal _ -> heal();
@@ -45,7 +46,7 @@ final class FaultInjector {
       case Action.Move(NodeId id) -> done(() -> membership.move(world.node(id)));
       case Action.LoseDisk(NodeId id) -> loseDisk(world.node(id));
       case Action.Disk(NodeId id, DiskFault fault) ->
-          done(() -> setDiskFault(world.node(id), fault));
+          done(() -> world.node(id).disk().inject(fault));
       case Action.Memory(NodeId id, int percent) -> done(() -> useMemory(world.node(id), percent));
       case Action.Ask ask -> done(() -> workload.send(ask, () -> {}));
     };
@@ -64,20 +65,11 @@ final class FaultInjector {
     return !node.running() && node.failure() != MachineFailure.NEVER_UP && done(node::start);
   }
 
-  private boolean pause(SimulatedNode node, long micros) {
+  private boolean pause(SimulatedNode node, Consumer<SimulatedNode> how) {
     if (!node.running()) {
       return false;
     }
-    node.pause(micros);
-    world.events().pauses(world.nowMicros(), node.id(), node.pausedUntilMicros());
-    return true;
-  }
-
-  private boolean suspend(SimulatedNode node, long micros) {
-    if (!node.running()) {
-      return false;
-    }
-    node.suspend(micros);
+    how.accept(node);
     world.events().pauses(world.nowMicros(), node.id(), node.pausedUntilMicros());
     return true;
   }
@@ -95,20 +87,6 @@ final class FaultInjector {
 
   private boolean loseDisk(SimulatedNode node) {
     return world.mayLoseDisk(node) && done(node::loseDisk);
-  }
-
-  private static void setDiskFault(SimulatedNode node, DiskFault fault) {
-    DiskTrouble disk = node.disk();
-    switch (fault) {
-      case DiskFault.Full(long bytes) -> disk.fill(bytes);
-      case DiskFault.FullInSnapshot(boolean received, long bytes) ->
-          disk.fillAtSnapshot(received, bytes);
-      case DiskFault.Room _ -> disk.makeRoom();
-      case DiskFault.Crash(int operations) -> disk.crashAtOperation(operations);
-      case DiskFault.Fail(int operations) -> disk.failAtOperation(operations);
-      case DiskFault.Hang(long micros) -> disk.hang(micros);
-      case DiskFault.HangForGood _ -> disk.hang(DiskTrouble.FOR_GOOD);
-    }
   }
 
   private void useMemory(SimulatedNode node, int percent) {

@@ -1,7 +1,6 @@
 package io.raftctl.simulation;
 
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.LoadConfig;
@@ -39,7 +38,7 @@ final class FaultSchedule {
     this.world = world;
     this.config = world.cluster().config();
     this.load = load;
-    this.nodes = world.machines();
+    this.nodes = world.cluster().machines();
     this.random = random;
     this.kinds = kinds();
   }
@@ -72,13 +71,15 @@ final class FaultSchedule {
   }
 
   private void after(long micros, Runnable action) {
-    world.fromOutside(
-        micros,
-        () -> {
-          if (!stopped) {
-            action.run();
-          }
-        });
+    world
+        .cluster()
+        .fromOutside(
+            micros,
+            () -> {
+              if (!stopped) {
+                action.run();
+              }
+            });
   }
 
   /// Draws a duration below `micros` times the world's factor for durations.
@@ -178,11 +179,10 @@ final class FaultSchedule {
 
   /// Removes some voters, adds some nodes as learners, and lets some learners vote.
   private void change(SimulatedNode leader) {
-    Raft raft = leader.raft();
-    if (raft == null || !raft.leads()) {
+    if (!leader.leads()) {
       return;
     }
-    Configuration members = raft.members();
+    Configuration members = leader.members();
     List<NodeId> voters = new ArrayList<>();
     List<NodeId> learners = new ArrayList<>();
     for (SimulatedNode node : nodes) {
@@ -236,19 +236,18 @@ final class FaultSchedule {
   }
 
   private SimulatedNode target() {
-    SimulatedNode any = nodes.get(random.nextInt(nodes.size()));
+    SimulatedNode any = world.cluster().anyNode(random);
     return random.nextDouble() < load.aimAtLeader() ? leaderOr(any) : any;
   }
 
   /// A node that leads, or `other` if there is none.
   private SimulatedNode leaderOr(SimulatedNode other) {
-    for (SimulatedNode node : nodes) {
-      Raft raft = node.raft();
-      if (raft != null && raft.leads()) {
-        return node;
-      }
-    }
-    return other;
+    return world.cluster().anyLeader().orElse(other);
+  }
+
+  /// All nodes in a quarter of the cases, otherwise only this one.
+  private List<SimulatedNode> oneOrAll(SimulatedNode node) {
+    return random.nextInt(4) == 0 ? nodes : List.of(node);
   }
 
   private void crashOrStart(SimulatedNode node) {
@@ -265,7 +264,7 @@ final class FaultSchedule {
   /// Fills the disk of a node, or all disks, for a while.
   private void fill(SimulatedNode node) {
     long bytes = random.nextLong(2L * config.core().segmentBytes());
-    List<SimulatedNode> full = random.nextInt(4) == 0 ? nodes : List.of(node);
+    List<SimulatedNode> full = oneOrAll(node);
     full.forEach(it -> setDiskFault(it, new DiskFault.Full(bytes)));
     after(upTo(4_000_000), () -> full.forEach(it -> setDiskFault(it, new DiskFault.Room())));
   }
@@ -273,7 +272,7 @@ final class FaultSchedule {
   /// Fills the memory of a node, or that of all nodes, for a while.
   private void fillMemory(SimulatedNode node) {
     int percent = random.nextBoolean() ? 70 : 95;
-    List<SimulatedNode> full = random.nextInt(4) == 0 ? nodes : List.of(node);
+    List<SimulatedNode> full = oneOrAll(node);
     full.forEach(it -> perform(new Action.Memory(it.id(), percent)));
     after(upTo(4_000_000), () -> full.forEach(it -> perform(new Action.Memory(it.id(), 0))));
   }
@@ -331,7 +330,7 @@ final class FaultSchedule {
   /// Isolates the leader for about as long as the others need to elect a new one. Then isolates the
   /// new leader, and so on.
   private void flap(int times) {
-    SimulatedNode leader = leaderOr(nodes.get(random.nextInt(nodes.size())));
+    SimulatedNode leader = leaderOr(world.cluster().anyNode(random));
     cut(Cut.of(leader.id(), world.nodes()));
     coverage().reach(Mark.LEADER_FLAPPED);
     long timeout = config.core().electionMicros();
@@ -358,7 +357,7 @@ final class FaultSchedule {
   /// suspended. No clock goes back, because monotonic clocks never do.
   private void jump(SimulatedNode node) {
     long micros = 1 + random.nextLong(5_000_000);
-    List<SimulatedNode> jumping = random.nextInt(4) == 0 ? nodes : List.of(node);
+    List<SimulatedNode> jumping = oneOrAll(node);
     jumping.forEach(it -> perform(new Action.Jump(it.id(), micros)));
     coverage().reach(jumping.size() > 1 ? Mark.ALL_CLOCKS_JUMPED : Mark.CLOCK_JUMPED);
   }

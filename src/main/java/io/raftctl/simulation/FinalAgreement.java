@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the state that a cluster must reach after the last fault.
@@ -37,14 +36,13 @@ final class FinalAgreement {
   /// workload are numbered from 1.
   private static final long PROBER = 0;
 
-  private final SimulatedCluster world;
-  private final SortedMap<NodeId, SimulatedNode> nodes;
+  private final World world;
+
   private boolean probePending;
   private boolean probeDone;
 
-  FinalAgreement(SimulatedCluster world) {
+  FinalAgreement(World world) {
     this.world = world;
-    this.nodes = world.machines();
   }
 
   /// Waits until all nodes agree. If they do not agree in time, this is allowed only if no node has
@@ -68,7 +66,7 @@ final class FinalAgreement {
           !late,
           "convergence: no agreement %d s after the last fault: %s",
           micros / 1_000_000,
-          nodes.values());
+          world.machines());
       stopRemovedNodes();
       probe();
       world.runUntil(world.nowMicros() + 100_000);
@@ -102,9 +100,9 @@ final class FinalAgreement {
         "distance: only %s of %s answered a read: %s",
         answered,
         members,
-        nodes.values());
+        world.machines());
     Violation.unless(
-        leader.leads() && leader.term() == term, "distance: no leader lasts: %s", nodes.values());
+        leader.leads() && leader.term() == term, "distance: no leader lasts: %s", world.machines());
   }
 
   /// The additional time for a joining node that never catches up: the leader removes it after 200
@@ -127,9 +125,8 @@ final class FinalAgreement {
   }
 
   private void probe() {
-    for (SimulatedNode node : nodes.values()) {
-      Raft raft = node.raft();
-      if (raft != null && raft.leads() && !probePending && !probeDone) {
+    for (SimulatedNode node : world.machines()) {
+      if (node.leads() && !probePending && !probeDone) {
         probePending = true;
         ClientHistory.Call call =
             world.history().call(PROBER, "put", "k0", "probe", world.nowMicros());
@@ -189,7 +186,7 @@ final class FinalAgreement {
   /// The members by the most up-to-date log of all running nodes.
   private Configuration latestMembers() {
     Raft best = null;
-    for (SimulatedNode node : nodes.values()) {
+    for (SimulatedNode node : world.machines()) {
       Raft raft = node.raft();
       if (raft != null && (best == null || raft.last().compareTo(best.last()) > 0)) {
         best = raft;
@@ -201,7 +198,7 @@ final class FinalAgreement {
   /// The leader of the latest term that has one, or null.
   private @Nullable Raft leader() {
     Raft leader = null;
-    for (SimulatedNode node : nodes.values()) {
+    for (SimulatedNode node : world.machines()) {
       Raft raft = node.raft();
       if (raft != null && raft.leads() && (leader == null || raft.term() > leader.term())) {
         leader = raft;

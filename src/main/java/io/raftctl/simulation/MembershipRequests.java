@@ -20,7 +20,6 @@ final class MembershipRequests {
   private static final long PAUSE_MICROS = 250_000;
 
   private final World world;
-  private final List<SimulatedNode> nodes;
 
   /// A node whose address is not in its log also sends requests once it has known no leader for
   /// this many intervals.
@@ -29,9 +28,8 @@ final class MembershipRequests {
   /// The nodes that send requests, and for how many intervals each has known no leader.
   private final SortedMap<NodeId, Integer> asking = new TreeMap<>();
 
-  MembershipRequests(World world, List<SimulatedNode> nodes) {
+  MembershipRequests(World world) {
     this.world = world;
-    this.nodes = nodes;
   }
 
   /// Lets a node join that was not in the initial cluster.
@@ -54,11 +52,10 @@ final class MembershipRequests {
   ///
   /// @return whether the node leads
   boolean change(SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
-    Raft raft = leader.raft();
-    if (raft == null || !raft.leads()) {
+    if (!leader.leads()) {
       return false;
     }
-    Configuration members = raft.members();
+    Configuration members = leader.members();
     TreeSet<NodeId> voters = new TreeSet<>(votersWanted);
     TreeSet<NodeId> learners = new TreeSet<>(learnersWanted);
     SortedMap<NodeId, String> addresses = addresses(leader, members);
@@ -92,7 +89,7 @@ final class MembershipRequests {
       node.move();
       introduceUnlessAsking(node);
     } else {
-      nodes.forEach(this::record);
+      world.machines().forEach(this::record);
     }
   }
 
@@ -103,9 +100,8 @@ final class MembershipRequests {
   }
 
   private void record(SimulatedNode leader) {
-    Raft raft = leader.raft();
-    if (raft != null && raft.leads()) {
-      Configuration members = raft.members();
+    if (leader.leads()) {
+      Configuration members = leader.members();
       request(leader, members, members.learners(), members.joining(), addresses(leader, members));
     }
   }
@@ -144,7 +140,7 @@ final class MembershipRequests {
   /// Sends the request to a leader, by way of the first node that knows one. Any node may be asked,
   /// because the operator gives the addresses of the others to a node that joins or moves.
   private void ask(SimulatedNode node) {
-    for (SimulatedNode asked : nodes) {
+    for (SimulatedNode asked : world.machines()) {
       if (hasOtherIncarnation(asked, node)) {
         return;
       }
@@ -168,8 +164,7 @@ final class MembershipRequests {
     NodeId leader = raft == null ? null : raft.leader();
     Address address = leader == null ? null : asked.addressOf(leader);
     SimulatedNode there = address == null ? null : world.at(address);
-    Raft its = there == null ? null : there.raft();
-    return its != null && its.leads() ? there : null;
+    return there != null && there.leads() ? there : null;
   }
 
   /// Asks the leader to let the node join, or to record its new address.

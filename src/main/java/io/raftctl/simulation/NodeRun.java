@@ -297,9 +297,8 @@ final class NodeRun implements AutoCloseable {
   /// Records whether a client is refused.
   Consumer<Answer> watched(Consumer<? super Answer> done) {
     return outcome -> {
-      switch (outcome) {
-        case Answer.NotApplied _ -> watch.refuses();
-        case Answer.Done _, Answer.Known _, Answer.Indeterminate _ -> {}
+      if (outcome instanceof Answer.NotApplied) {
+        watch.refuses();
       }
       done.accept(outcome);
     };

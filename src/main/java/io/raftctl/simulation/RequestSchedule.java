@@ -49,7 +49,7 @@ final class RequestSchedule {
 
   private void next() {
     if (!stopped) {
-      world.fromOutside(100 + random.nextLong(pace.pauseMicrosMax()), this::ask);
+      world.cluster().fromOutside(100 + random.nextLong(pace.pauseMicrosMax()), this::ask);
     }
   }
 

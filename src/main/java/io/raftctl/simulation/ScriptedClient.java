@@ -2,6 +2,8 @@ package io.raftctl.simulation;
 
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +49,10 @@ final class ScriptedClient {
       SimulatedNode asked = next == null ? contact() : next;
       next = at == null ? null : world.cluster().node(at);
       if (asked != null) {
-        Answered answer = new Answered();
-        send.accept(asked, answer);
-        world.passUntil(() -> answer.outcome != null, deadline - world.nowMicros());
-        last = answer.outcome == null ? new Answer.Indeterminate("no answer") : answer.outcome;
+        List<Answer> answers = new ArrayList<>();
+        send.accept(asked, answers::add);
+        world.passUntil(() -> !answers.isEmpty(), deadline - world.nowMicros());
+        last = answers.isEmpty() ? new Answer.Indeterminate("no answer") : answers.getLast();
       }
       switch (last) {
         case Answer.Done _, Answer.Known _, Answer.Denied _ -> {
@@ -86,15 +88,5 @@ final class ScriptedClient {
       case Answer.NotLeader _ -> "the node that was asked last does not lead";
       case Answer.Done _, Answer.Known _, Answer.Denied _ -> "";
     };
-  }
-
-  /// Stores an answer.
-  private static final class Answered implements Consumer<Answer> {
-    private @Nullable Answer outcome;
-
-    @Override
-    public void accept(Answer answer) {
-      outcome = answer;
-    }
   }
 }

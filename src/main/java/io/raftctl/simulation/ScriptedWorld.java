@@ -66,8 +66,8 @@ public final class ScriptedWorld {
   private static final long CALM_SYNC_MICROS = 2_000;
 
   private final long seed;
-  private final SimulatedCluster cluster;
-  private final List<SimulatedNode> machines;
+  private final World cluster;
+
   private final SimulatedClients workload;
   private final FaultInjector injector;
   private final ScriptedClient client;
@@ -83,10 +83,10 @@ public final class ScriptedWorld {
 
   ScriptedWorld(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
     this.seed = seed;
-    cluster = new SimulatedCluster(seed, config, observers, injectedBug);
-    machines = List.copyOf(cluster.machines().values());
-    workload = new SimulatedClients(cluster, machines, seed);
-    injector = new FaultInjector(cluster, cluster.network(), machines, workload);
+    cluster = new World(seed, config, observers, injectedBug);
+
+    workload = new SimulatedClients(cluster, seed);
+    injector = new FaultInjector(cluster, workload);
     client = new ScriptedClient(this);
   }
 
@@ -99,12 +99,8 @@ public final class ScriptedWorld {
     return seed;
   }
 
-  SimulatedCluster cluster() {
+  World cluster() {
     return cluster;
-  }
-
-  List<SimulatedNode> machines() {
-    return machines;
   }
 
   SimulatedClients workload() {
@@ -119,11 +115,6 @@ public final class ScriptedWorld {
   /// A hash of the run, which is the same for the same seed, world and actions.
   public long traceHash() {
     return cluster.trace().hash();
-  }
-
-  /// Plans an action from outside the world.
-  void fromOutside(long delayMicros, Runnable action) {
-    cluster.fromOutside(delayMicros, action);
   }
 
   /// Performs an action; false if it is impossible in the current state.
@@ -161,7 +152,7 @@ public final class ScriptedWorld {
     cluster.note("faults end");
     injector.perform(new Action.Heal());
     cluster.network().endFaults();
-    for (SimulatedNode machine : machines) {
+    for (SimulatedNode machine : cluster.machines()) {
       machine.endFaults();
       cluster.events().pauses(nowMicros(), machine.id(), 0);
       machine.start();
@@ -186,7 +177,7 @@ public final class ScriptedWorld {
   /// Creates a new cluster from the data of one machine. The machine's own node restarts.
   private void recoverOne() {
     List<SimulatedNode> survivors =
-        machines.stream()
+        cluster.machines().stream()
             .filter(node -> node.running() && node.remembers() && !node.lostDisk())
             .toList();
     if (!survivors.isEmpty()) {
@@ -252,7 +243,7 @@ public final class ScriptedWorld {
   public Observation observe() {
     SortedSet<String> cutLinks = cluster.network().cutLinks();
     List<NodeReport> reports = new ArrayList<>();
-    for (SimulatedNode node : machines) {
+    for (SimulatedNode node : cluster.machines()) {
       NodeReport report = node.report(cutLinks);
       if (report != null) {
         reports.add(report);
@@ -350,7 +341,7 @@ public final class ScriptedWorld {
   /// @param at the node that is asked first; null for the leader
   public Answer submit(String command, @Nullable NodeId at, long micros) {
     SimulatedSession session = workload.newSession(known(), false);
-    SessionCommand.Once once = SimulatedWrite.once(session, command);
+    var once = new SessionCommand.Once(session.header(session.next()), command.getBytes(UTF_8));
     long floor = workload.answeredIndex();
     Answer last =
         client.ask(command, at, micros, true, (node, answer) -> node.submit(once, answer));

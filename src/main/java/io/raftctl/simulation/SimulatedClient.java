@@ -78,13 +78,15 @@ final class SimulatedClient {
 
     private SimulatedWrite incr(long floor) {
       String key = "c" + number;
-      return SimulatedWrite.incr(session, key, floor, workload.ask(number, "incr", key, 1));
+      return new SimulatedWrite(
+          session, key, "incr " + key, floor, workload.ask(number, "incr", key, 1));
     }
 
     private SimulatedWrite put(String key, long floor) {
       String value = number + "." + ask.number();
-      return SimulatedWrite.put(
-          session, key, value, floor, workload.ask(number, "put", key, value));
+      String command = CommandText.join(List.of("put", key, value));
+      return new SimulatedWrite(
+          session, key, command, floor, workload.ask(number, "put", key, value));
     }
 
     private void read(String key, Consistency consistency) {

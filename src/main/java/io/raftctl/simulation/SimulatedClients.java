@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ final class SimulatedClients {
   private static final Pattern SMALL_NUMBER = Pattern.compile("[0-9]{1,18}");
 
   private final World world;
-  private final List<SimulatedNode> nodes;
+
   private final long seed;
 
   /// By number.
@@ -76,9 +77,9 @@ final class SimulatedClients {
   private long reads;
   private boolean stopped;
 
-  SimulatedClients(World world, List<SimulatedNode> nodes, long seed) {
+  SimulatedClients(World world, long seed) {
     this.world = world;
-    this.nodes = nodes;
+
     this.seed = seed;
     this.store = new StoreClients(world, this, seed);
   }
@@ -125,7 +126,7 @@ final class SimulatedClients {
 
   /// Creates a session with the commit index of a random node.
   SimulatedSession newSession(RandomGenerator random) {
-    Raft raft = nodes.get(random.nextInt(nodes.size())).raft();
+    Raft raft = world.anyNode(random).raft();
     return newSession(raft == null ? 0 : raft.commitIndex(), random.nextBoolean());
   }
 
@@ -137,15 +138,8 @@ final class SimulatedClients {
   /// The node that a client asks: mostly the leader, because clients follow hints to it; sometimes
   /// any node.
   SimulatedNode target(RandomGenerator random) {
-    if (random.nextInt(4) > 0) {
-      for (SimulatedNode node : nodes) {
-        Raft raft = node.raft();
-        if (raft != null && raft.leads()) {
-          return node;
-        }
-      }
-    }
-    return nodes.get(random.nextInt(nodes.size()));
+    Optional<SimulatedNode> leader = random.nextInt(4) > 0 ? world.anyLeader() : Optional.empty();
+    return leader.orElseGet(() -> world.anyNode(random));
   }
 
   /// The highest index in any answer so far. An operation that starts now must not get a lower
@@ -331,14 +325,13 @@ final class SimulatedClients {
   }
 
   private void run(long index, SessionCommand command) {
-    byte[] bytes =
-        switch (command) {
-          case SessionCommand.Plain plain -> plain.command();
-          case SessionCommand.Once once -> once.command();
-          case SessionCommand.Cancel cancel ->
-              throw new Violation("a cancelled request ran: " + cancel);
-          case SessionCommand.ChangeTokens _ -> throw new Violation("no client changes tokens");
-        };
+    byte[] bytes = command.machineCommand();
+    if (bytes == null) {
+      throw new Violation(
+          command instanceof SessionCommand.Cancel
+              ? "a cancelled request ran: " + command
+              : "no client changes tokens");
+    }
     if (RequestFormat.isRequest(bytes)) {
       usesStore = true; // StoreClients check it.
       return;

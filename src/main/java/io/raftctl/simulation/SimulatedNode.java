@@ -34,9 +34,7 @@ import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
@@ -237,6 +235,10 @@ final class SimulatedNode {
     return run != null;
   }
 
+  boolean leads() {
+    return run != null && run.loop.raft().leads();
+  }
+
   /// Whether the node runs and can contribute to a commit: other nodes rely on its acceptances, and
   /// its disk has room and does not hang.
   boolean takesEntries() {
@@ -266,14 +268,12 @@ final class SimulatedNode {
     return run == null ? Configuration.EMPTY : run.loop.raft().members();
   }
 
-  /// The addresses of the members as this node knows them; none if it is down.
-  SortedMap<NodeId, Address> memberAddresses() {
-    return run == null ? new TreeMap<>() : run.memberAddresses();
-  }
-
   /// The address of a node, as far as this node knows it.
   @Nullable Address addressOf(NodeId node) {
-    return node.equals(id) ? address() : memberAddresses().get(node);
+    if (node.equals(id)) {
+      return address;
+    }
+    return run == null ? null : run.memberAddresses().get(node);
   }
 
   /// Another node has sent its address.

@@ -31,20 +31,13 @@ public final class Simulation {
   /// @param simulatedMicros the simulated duration
   /// @param acknowledged the number of acknowledged writes
   /// @param reads the number of answered reads
-
   public record Report(
       long seed, long traceHash, long steps, long simulatedMicros, long acknowledged, long reads) {}
 
   /// Limits the number of runs, so that the search ends after some minutes.
   private static final int SHRINK_RUNS_MAX = 2_000;
 
-  private final ScriptedWorld world;
-  private final RunOptions options;
-
-  private Simulation(ScriptedWorld world, RunOptions options) {
-    this.world = world;
-    this.options = options;
-  }
+  private Simulation() {}
 
   /// Runs a seed to its end.
   ///
@@ -99,10 +92,6 @@ public final class Simulation {
     }
   }
 
-  static Report run(long seed, InjectedBug injectedBug) {
-    return run(seed, RunOptions.NONE, RunObservers.none(), injectedBug);
-  }
-
   static Report run(
       long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
     return runRecorded(seed, options, observers, injectedBug).report;
@@ -115,21 +104,21 @@ public final class Simulation {
       long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
     RandomWorlds worlds = RandomWorlds.of(seed, options);
     ScriptedWorld world = new ScriptedWorld(seed, worlds.world(), observers, injectedBug);
-    Report report = new Simulation(world, options).run(() -> draw(world, worlds.pace()));
+    Report report = run(world, options, () -> draw(world, worlds.pace()));
     return new RecordedRun(report, world.script());
   }
 
   static Report run(Script script, RunObservers observers, InjectedBug injectedBug) {
     ScriptedWorld world = new ScriptedWorld(script.seed(), script.world(), observers, injectedBug);
-    return new Simulation(world, RunOptions.NONE).run(() -> follow(world, script));
+    return run(world, RunOptions.NONE, () -> follow(world, script));
   }
 
-  private Report run(Runnable action) {
+  private static Report run(ScriptedWorld world, RunOptions options, Runnable action) {
     try {
       world.begin();
       action.run();
       countAtEnd(world.cluster());
-      return report();
+      return report(world);
     } catch (RuntimeException | AssertionError e) {
       throw new SimulationFailure(world, options, e);
     }
@@ -137,7 +126,7 @@ public final class Simulation {
 
   /// Performs the actions that the seed draws.
   private static void draw(ScriptedWorld world, LoadConfig pace) {
-    world.machines().forEach(machine -> world.perform(new Action.Start(machine.id())));
+    world.cluster().machines().forEach(machine -> world.perform(new Action.Start(machine.id())));
     List<RequestSchedule> requests = new ArrayList<>();
     for (int client = 1; client <= pace.clients(); client++) {
       requests.add(
@@ -180,7 +169,7 @@ public final class Simulation {
   }
 
   /// Adds the marks that the parts of a world have counted themselves during the run.
-  private static void countAtEnd(SimulatedCluster cluster) {
+  private static void countAtEnd(World cluster) {
     Coverage coverage = cluster.coverage();
     MemberHistory history = cluster.safety().history();
     coverage.reach(Mark.MEMBERS_CHANGED, history.changes());
@@ -188,15 +177,15 @@ public final class Simulation {
     coverage.reach(Mark.JOINER_DISMISSED, history.failedJoins());
     coverage.reach(Mark.NODE_MOVED, history.moves());
     coverage.reach(Mark.MESSAGE_LOST, cluster.network().lost());
-    for (SimulatedNode node : cluster.machines().values()) {
+    for (SimulatedNode node : cluster.machines()) {
       node.disk().countRefusedSnapshots();
       DurableModel model = cluster.safety().disk(node.id());
       coverage.reach(Mark.MISDIRECTED_REPAIRED, model.misdirectedRepaired());
     }
   }
 
-  private Report report() {
-    SimulatedCluster cluster = world.cluster();
+  static Report report(ScriptedWorld world) {
+    World cluster = world.cluster();
     SimulatedClients workload = world.workload();
     return new Report(
         world.seed(),

@@ -18,15 +18,7 @@ public final class SimulationFailure extends RuntimeException {
   /// @param events the last events at the node, oldest first
   public record Last(String node, String state, List<String> events) {}
 
-  /// The position at which a run ended.
-  ///
-  /// @param step the number of events before the failure
-  /// @param acknowledged the number of acknowledged writes
-  /// @param reads the number of answered reads
-  public record Place(
-      long seed, long step, long simulatedMicros, long traceHash, long acknowledged, long reads) {}
-
-  private final transient Place place;
+  private final transient Simulation.Report report;
   private final String violation;
   private final String replay;
   private final transient List<String> lastLines;
@@ -35,20 +27,12 @@ public final class SimulationFailure extends RuntimeException {
 
   SimulationFailure(ScriptedWorld world, RunOptions options, Throwable cause) {
     super(cause);
-    SimulatedCluster cluster = world.cluster();
-    Trace trace = cluster.trace();
-    this.place =
-        new Place(
-            world.seed(),
-            cluster.steps(),
-            cluster.nowMicros(),
-            trace.hash(),
-            world.workload().acknowledged(),
-            world.workload().reads());
+    Trace trace = world.cluster().trace();
+    this.report = Simulation.report(world);
     this.violation = Violation.text(cause);
-    this.replay = "raftctl simulate --seed " + place.seed + options.words();
+    this.replay = "raftctl simulate --seed " + report.seed() + options.words();
     this.lastLines = trace.lastLines();
-    this.nodes = world.machines().stream().map(node -> last(node, trace)).toList();
+    this.nodes = world.cluster().machines().stream().map(node -> last(node, trace)).toList();
     this.script = world.script();
   }
 
@@ -57,8 +41,9 @@ public final class SimulationFailure extends RuntimeException {
     return new Last(id, node.toString(), trace.lastLines(id));
   }
 
-  public Place place() {
-    return place;
+  /// The numbers of the run up to the failure.
+  public Simulation.Report report() {
+    return report;
   }
 
   /// The broken invariant, with details.
@@ -96,7 +81,7 @@ public final class SimulationFailure extends RuntimeException {
     List<String> lines = new ArrayList<>();
     lines.add(
         "seed %d violates an invariant at step %d, after %.3f simulated seconds: %s"
-            .formatted(place.seed, place.step, place.simulatedMicros / 1e6, violation));
+            .formatted(report.seed(), report.steps(), report.simulatedMicros() / 1e6, violation));
     lines.add("Last events:");
     lines.addAll(lastLines);
     for (Last node : nodes) {

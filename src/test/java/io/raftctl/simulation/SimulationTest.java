@@ -254,7 +254,7 @@ class SimulationTest {
       for (long seed = 1; seed <= SEARCHED && !found; seed++) {
         if (worlds.test(RandomWorlds.of(seed).world())) {
           try {
-            Simulation.run(seed, injectedBug);
+            Simulation.run(seed, RunOptions.NONE, RunObservers.none(), injectedBug);
           } catch (SimulationFailure e) {
             found = String.valueOf(e.getMessage()).contains(promise);
           }
@@ -267,7 +267,7 @@ class SimulationTest {
       List<String> found = new ArrayList<>();
       for (long seed = 1; seed <= SEEDS && found.isEmpty(); seed++) {
         try {
-          Simulation.run(seed, injectedBug);
+          Simulation.run(seed, RunOptions.NONE, RunObservers.none(), injectedBug);
         } catch (SimulationFailure e) {
           found.add(e.getMessage());
         }

@@ -27,7 +27,7 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   /// @throws IOException if the file cannot be written
   static ShrunkScenario write(Path directory, SimulationFailure failure, Shrunk shrunk)
       throws IOException {
-    String base = "seed-" + failure.place().seed();
+    String base = "seed-" + failure.report().seed();
     String name = base + ".raft";
     for (int number = 2; Files.exists(directory.resolve(name)) && number < NAMES_MAX; number++) {
       name = base + "-" + number + ".raft";
@@ -47,7 +47,7 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
 
   private List<String> lines(SimulationFailure failure) {
     List<String> lines = new ArrayList<>();
-    lines.add("# Seed %d: %s".formatted(failure.place().seed(), failure.violation()));
+    lines.add("# Seed %d: %s".formatted(failure.report().seed(), failure.violation()));
     lines.add("# Shrunk from '" + failure.replay() + "'. It fails with exit code 1");
     lines.add("# until the fault is fixed: raftctl scenario run " + file);
     lines.addAll(shrunk.script().lines());

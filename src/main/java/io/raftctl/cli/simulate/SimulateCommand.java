@@ -182,7 +182,7 @@ public final class SimulateCommand extends Subcommand {
         try {
           totals = totals.with(runner.run(next, choice(), observers));
         } catch (SimulationFailure broken) {
-          totals = totals.with(broken.place());
+          totals = totals.with(broken.report());
           failure = broken;
         }
         try {

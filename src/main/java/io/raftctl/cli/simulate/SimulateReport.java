@@ -104,9 +104,9 @@ final class SimulateReport {
   private static void addTo(JsonObject json, SimulationFailure failure) {
     json.put("violation", failure.violation());
     json.put("invariant", failure.invariant());
-    json.put("failedSeed", failure.place().seed());
-    json.put("failedStep", failure.place().step());
-    json.put("failedMicros", failure.place().simulatedMicros());
+    json.put("failedSeed", failure.report().seed());
+    json.put("failedStep", failure.report().steps());
+    json.put("failedMicros", failure.report().simulatedMicros());
     json.put("replay", failure.replay());
     JsonArray nodes = new JsonArray();
     for (SimulationFailure.Last last : failure.nodes()) {

@@ -1,7 +1,6 @@
 package io.raftctl.cli.simulate;
 
 import io.raftctl.simulation.Simulation;
-import io.raftctl.simulation.SimulationFailure.Place;
 
 /// The totals of all seeds of a run.
 ///
@@ -10,7 +9,7 @@ record Totals(
     long seeds, long traceHash, long steps, long simulatedMicros, long acknowledged, long reads) {
   static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0);
 
-  /// Adds a seed that did not fail.
+  /// Adds a seed. A seed that failed counts up to the step of the failure.
   Totals with(Simulation.Report run) {
     return new Totals(
         seeds + 1,
@@ -19,17 +18,6 @@ record Totals(
         simulatedMicros + run.simulatedMicros(),
         acknowledged + run.acknowledged(),
         reads + run.reads());
-  }
-
-  /// Adds a seed that failed, up to the step of the failure.
-  Totals with(Place broken) {
-    return new Totals(
-        seeds + 1,
-        traceHash * 31 + broken.traceHash(),
-        steps + broken.step(),
-        simulatedMicros + broken.simulatedMicros(),
-        acknowledged + broken.acknowledged(),
-        reads + broken.reads());
   }
 
   double simulatedHours() {

@@ -65,7 +65,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     RandomWorlds draw(RunOptions options) {
       int drawn = pick(1, 2, 3, 3, 3, 4, 5, 5, 7);
       LoadConfig pace = pace();
-      int spares = Math.max(isNamed(NamedFault.MEMBERSHIP_CHURN) ? 1 : 0, pick(0, 1, 2, 2));
+      int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP_CHURN) ? 1 : 0, pick(0, 1, 2, 2));
       RotConfig rot = rot();
       EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
       WorldConfig world =
@@ -106,7 +106,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     }
 
     private DiskConfig disks(RotConfig rot, boolean fills) {
-      long syncMicrosMin = isNamed(NamedFault.SLOW_DISK) ? 20_000 : 0;
+      long syncMicrosMin = faults.isNamed(NamedFault.SLOW_DISK) ? 20_000 : 0;
       return new DiskConfig(
           Math.max(syncMicrosMin, pick(200, 2_000, 20_000, 200_000)),
           fills,
@@ -128,8 +128,9 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       if (!faults.isNamed()) {
         return drawn;
       }
-      boolean stay = !isNamed(NamedFault.LOST_DISK) && !isNamed(NamedFault.MEMBERSHIP_CHURN);
-      if (!isNamed(NamedFault.BIT_ROT) || !stay) {
+      boolean stay =
+          !faults.isNamed(NamedFault.LOST_DISK) && !faults.isNamed(NamedFault.MEMBERSHIP_CHURN);
+      if (!faults.isNamed(NamedFault.BIT_ROT) || !stay) {
         return RotConfig.NONE;
       }
       return drawn == RotConfig.NONE ? RotConfig.SPARED : drawn;
@@ -141,7 +142,8 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           new RaftConfig.Features(!oneIn(4), !oneIn(4)),
           pick(2 << 10, 2 << 10, 4 << 10, 16 << 10, 256 << 10),
           Math.min(
-              isNamed(NamedFault.FULL_DISK) ? 10_000 : 1 << 30, pick(500, 2_000, 10_000, 1 << 30)),
+              faults.isNamed(NamedFault.FULL_DISK) ? 10_000 : 1 << 30,
+              pick(500, 2_000, 10_000, 1 << 30)),
           oneIn(2)
               ? RaftConfig.Limits.DEFAULT
               : new RaftConfig.Limits(pick(60, 500, 4_000), pick(100, 2_000), 10_000, 1_000),
@@ -179,10 +181,6 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       if (there) {
         all.add(fault);
       }
-    }
-
-    private boolean isNamed(NamedFault fault) {
-      return faults.isNamed(fault);
     }
 
     private boolean oneIn(int choices) {

@@ -1,6 +1,5 @@
 package io.raftctl.simulation.fault;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,14 +65,8 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
 
   /// The options for a command line, with a blank before each.
   public String words() {
-    List<String> words = new ArrayList<>();
-    if (nodes > 0) {
-      words.add(" --nodes " + nodes);
-    }
-    if (faults != null) {
-      words.add(" --nemesis " + faultWords(faults));
-    }
-    return String.join("", words);
+    return (nodes > 0 ? " --nodes " + nodes : "")
+        + (faults == null ? "" : " --nemesis " + faultWords(faults));
   }
 
   private static String faultWords(Set<NamedFault> faults) {

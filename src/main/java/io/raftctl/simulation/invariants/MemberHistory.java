@@ -2,10 +2,7 @@ package io.raftctl.simulation.invariants;
 
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /// Follows the committed configurations. Two successive ones must not allow separate decisions (§6;
 /// thesis §4.1).
@@ -20,7 +17,11 @@ public final class MemberHistory {
 
   /// Records a committed configuration.
   void follow(Configuration now) {
-    checkOverlap(members, now);
+    Violation.unless(
+        !QuorumOverlap.canDecideApart(members, now),
+        "quorums: %s and then %s can decide apart",
+        members,
+        now);
     changes += sameRoles(now, members) ? 0 : 1;
     for (NodeId joiner : members.joining()) {
       joins += now.votes(joiner) ? 1 : 0;
@@ -62,23 +63,5 @@ public final class MemberHistory {
     return one.voters().equals(other.voters())
         && one.outgoing().equals(other.outgoing())
         && one.learners().equals(other.learners());
-  }
-
-  /// Checks that no set of nodes can decide by one configuration while the rest can decide by the
-  /// other. It tries all sets.
-  private static void checkOverlap(Configuration before, Configuration now) {
-    if (before.voters().equals(now.voters()) && before.outgoing().equals(now.outgoing())) {
-      return;
-    }
-    SortedSet<NodeId> all = new TreeSet<>(before.allVoters());
-    all.addAll(now.allVoters());
-    List<NodeId> nodes = List.copyOf(all);
-    for (int set = 0; set < 1 << nodes.size(); set++) {
-      int chosen = set;
-      boolean apart =
-          before.decided(node -> (chosen >> nodes.indexOf(node) & 1) == 1)
-              && now.decided(node -> (chosen >> nodes.indexOf(node) & 1) == 0);
-      Violation.unless(!apart, "quorums: %s and then %s can decide apart", before, now);
-    }
   }
 }

@@ -2,9 +2,9 @@ package io.raftctl.simulation.invariants;
 
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// Checks that two successive configurations in a log do not allow separate decisions (§6): each
 /// quorum of one shares a node with each quorum of the other.
@@ -18,20 +18,24 @@ final class QuorumOverlap {
   /// @throws Violation if one part of the nodes can decide by `before` and the rest by `now`
   void check(Configuration before, Configuration now) {
     String pair = allVoters(before) + " and " + allVoters(now);
-    if (allVoters(before).equals(allVoters(now)) || !tried.add(pair)) {
-      return;
+    if (tried.add(pair)) {
+      Violation.unless(
+          !canDecideApart(before, now), "quorums: %s follow each other and can decide apart", pair);
+    }
+  }
+
+  static boolean canDecideApart(Configuration before, Configuration now) {
+    if (allVoters(before).equals(allVoters(now))) {
+      return false;
     }
     TreeSet<NodeId> all = new TreeSet<>(before.allVoters());
     all.addAll(now.allVoters());
-    List<NodeId> nodes = new ArrayList<>(all);
-    for (int part = 0; part < 1 << nodes.size(); part++) {
-      int these = part;
-      Violation.unless(
-          !before.decided(node -> (these >> nodes.indexOf(node) & 1) == 1)
-              || !now.decided(node -> (these >> nodes.indexOf(node) & 1) == 0),
-          "quorums: %s follow each other and can decide apart",
-          pair);
-    }
+    List<NodeId> nodes = List.copyOf(all);
+    return IntStream.range(0, 1 << nodes.size())
+        .anyMatch(
+            part ->
+                before.decided(node -> (part >> nodes.indexOf(node) & 1) == 1)
+                    && now.decided(node -> (part >> nodes.indexOf(node) & 1) == 0));
   }
 
   private static String allVoters(Configuration members) {

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -80,12 +81,7 @@ public final class StoreHistory {
   }
 
   private void run(SessionCommand command) {
-    byte[] bytes =
-        switch (command) {
-          case SessionCommand.Plain plain -> plain.command();
-          case SessionCommand.Once once -> once.command();
-          case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> new byte[0];
-        };
+    byte[] bytes = Objects.requireNonNullElse(command.machineCommand(), new byte[0]);
     Reply reply = safety.reply(repeated);
     if (RequestFormat.isRequest(bytes)) {
       Request request = decode(bytes);

@@ -18,19 +18,6 @@ public record MessageText(Way way, Message message) {
     LOSES
   }
 
-  public static MessageText sends(Message message) {
-    return new MessageText(Way.SENDS, message);
-  }
-
-  public static MessageText receives(Message message) {
-    return new MessageText(Way.RECEIVES, message);
-  }
-
-  /// The message was lost on its way to the receiver.
-  public static MessageText loses(Message message) {
-    return new MessageText(Way.LOSES, message);
-  }
-
   /// The event, the type of the message, the other node, and each further field with its name.
   @Override
   public String toString() {

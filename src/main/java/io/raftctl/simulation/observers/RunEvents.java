@@ -12,6 +12,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.store.ReadableText;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,20 +35,18 @@ public class RunEvents {
 
   /// A node has started.
   public void starts(long nowMicros, NodeId node, NodeLoop loop, long tickMicros) {
-    NodeEvents events = of(nowMicros, node);
-    if (events != null) {
-      events.starts(nowMicros, loop, tickMicros);
-    }
+    of(nowMicros, node).ifPresent(events -> events.starts(nowMicros, loop, tickMicros));
   }
 
-  /// The events of a node; null without a listener.
-  private @Nullable NodeEvents of(long nowMicros, NodeId node) {
+  /// The events of a node; empty without a listener.
+  private Optional<NodeEvents> of(long nowMicros, NodeId node) {
     Consumer<Event> consumer = listener;
     if (consumer == null) {
-      return null;
+      return Optional.empty();
     }
     endPauses(nowMicros);
-    return nodes.computeIfAbsent(node, id -> new NodeEvents(id, EventChoice.ALL, consumer));
+    return Optional.of(
+        nodes.computeIfAbsent(node, id -> new NodeEvents(id, EventChoice.ALL, consumer)));
   }
 
   private void endPauses(long nowMicros) {
@@ -68,32 +67,23 @@ public class RunEvents {
 
   /// A node has taken a turn.
   public void turned(long nowMicros, NodeId node) {
-    NodeEvents events = of(nowMicros, node);
-    if (events != null) {
-      events.turned(nowMicros);
-    }
+    of(nowMicros, node).ifPresent(events -> events.turned(nowMicros));
   }
 
   /// The process of a node has ended.
   public void crashes(long nowMicros, NodeId node) {
-    NodeEvents events = of(nowMicros, node);
-    if (events != null) {
-      pausedUntil.remove(node);
-      events.crashes(nowMicros);
-    }
+    of(nowMicros, node).ifPresent(events -> events.crashes(nowMicros));
+    pausedUntil.remove(node);
   }
 
   /// A node is paused until this time, which may lie in the past.
   public void pauses(long nowMicros, NodeId node, long untilMicros) {
-    NodeEvents events = of(nowMicros, node);
-    if (events != null) {
-      boolean paused = untilMicros > nowMicros;
-      events.pauses(nowMicros, paused);
-      if (paused) {
-        pausedUntil.put(node, untilMicros);
-      } else {
-        pausedUntil.remove(node);
-      }
+    boolean paused = untilMicros > nowMicros;
+    of(nowMicros, node).ifPresent(events -> events.pauses(nowMicros, paused));
+    if (paused) {
+      pausedUntil.put(node, untilMicros);
+    } else {
+      pausedUntil.remove(node);
     }
   }
 
@@ -101,32 +91,20 @@ public class RunEvents {
   ///
   /// @param cut the nodes to which the node can send nothing
   public void links(long nowMicros, NodeId node, List<NodeId> cut) {
-    NodeEvents events = of(nowMicros, node);
-    if (events != null) {
-      events.links(nowMicros, cut, List.of());
-    }
+    of(nowMicros, node).ifPresent(events -> events.links(nowMicros, cut, List.of()));
   }
 
   public void sends(long nowMicros, Message message) {
-    NodeEvents events = of(nowMicros, message.from());
-    if (events != null) {
-      events.sends(nowMicros, message);
-    }
+    of(nowMicros, message.from()).ifPresent(events -> events.sends(nowMicros, message));
   }
 
   public void receives(long nowMicros, Message message) {
-    NodeEvents events = of(nowMicros, message.to());
-    if (events != null) {
-      events.receives(nowMicros, message);
-    }
+    of(nowMicros, message.to()).ifPresent(events -> events.receives(nowMicros, message));
   }
 
   /// The message has not reached its receiver.
   public void loses(long nowMicros, Message message) {
-    NodeEvents events = of(nowMicros, message.from());
-    if (events != null) {
-      events.loses(nowMicros, message);
-    }
+    of(nowMicros, message.from()).ifPresent(events -> events.loses(nowMicros, message));
   }
 
   /// A client sends a request.

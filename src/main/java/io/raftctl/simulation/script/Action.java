@@ -75,7 +75,8 @@ public sealed interface Action {
     /// The disk has space again.
     record Room() implements DiskFault {}
 
-    /// The node crashes during the n-th operation from now.
+    /// The node crashes during the n-th operation from now. A node that is down crashes during its
+    /// next start.
     record Crash(int operations) implements DiskFault {}
 
     /// The n-th operation from now fails.
