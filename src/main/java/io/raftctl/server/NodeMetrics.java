@@ -1,5 +1,7 @@
 package io.raftctl.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -20,8 +22,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import java.util.function.ObjDoubleConsumer;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,22 +50,21 @@ final class NodeMetrics {
   private final Budget budget;
   private @Nullable PrometheusRegistry registry;
 
-  NodeMetrics(
-      ServedNode served, MessageCounts traffic, NodeCertificates certificates, Budget budget) {
+  NodeMetrics(ServedNode served, NodeCertificates certificates, Budget budget) {
     this.budget = budget;
     this.served = served;
-    this.traffic = traffic;
+    this.traffic = served.traffic();
     this.certificates = certificates;
   }
 
   synchronized byte[] text() throws IOException {
     if (registry == null) {
       registry = new PrometheusRegistry();
-      registerNode(registry);
-      registerTraffic(registry);
-      registerBudget(registry);
-      registerCertificates(registry);
-      registerProcess(registry);
+      registerNode();
+      registerTraffic();
+      registerBudget();
+      registerCertificates();
+      registerProcess();
     }
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create()
@@ -70,81 +72,68 @@ final class NodeMetrics {
     return text.toByteArray();
   }
 
-  private void registerNode(PrometheusRegistry to) {
-    GaugeWithCallback.builder()
-        .name("raftctl_role")
-        .help("1 for the role of the node, 0 for the others")
-        .labelNames("role")
-        .callback(
-            callback -> {
-              String role = status().role().text();
-              ROLES.forEach(name -> callback.call(name.equals(role) ? 1 : 0, name));
-            })
-        .register(to);
-    gauge(to, "raftctl_term", "The current term", () -> status().term());
-    gauge(to, "raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
-    gauge(to, "raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
-    gauge(to, "raftctl_last_index", "The last entry of the log", () -> status().lastIndex());
-    gauge(to, "raftctl_first_index", "The first entry of the log", () -> status().firstIndex());
+  private void registerNode() {
     gauge(
-        to,
+        "raftctl_role",
+        "1 for the role of the node, 0 for the others",
+        "role",
+        sample -> {
+          String role = status().role().text();
+          ROLES.forEach(name -> sample.call(name.equals(role) ? 1 : 0, name));
+        });
+    gauge("raftctl_term", "The current term", () -> status().term());
+    gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
+    gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
+    gauge("raftctl_last_index", "The last entry of the log", () -> status().lastIndex());
+    gauge("raftctl_first_index", "The first entry of the log", () -> status().firstIndex());
+    gauge(
         "raftctl_snapshot_index",
         "The last entry in the newest snapshot",
         () -> status().snapshotIndex());
     gauge(
-        to,
         "raftctl_damaged_entries",
         "Damaged entries that are not repaired",
         () -> status().damage().entries());
     counter(
-        to,
         "raftctl_repaired_entries",
         "Damaged entries that were repaired",
         () -> status().damage().repaired());
-    registerRoom(to);
+    registerRoom();
     gauge(
-        to,
         "raftctl_rejoining",
         "1 if the node has lost its term and vote, and takes no part in votes and commits",
         () -> status().awaitedTerms() == null ? 0 : 1);
     gauge(
-        to,
         "raftctl_blocked",
         "1 if all links of the node are blocked",
         () -> served.faults().blocked() ? 1 : 0);
-    counter(to, "raftctl_elections", "Elections started here", () -> counters().elections.sum());
+    counter("raftctl_elections", "Elections started here", () -> counters().elections.sum());
     counter(
-        to,
         "raftctl_proposals",
         "Commands from clients and from the node itself, such as those that end leases",
         () -> counters().proposals.sum());
-    counter(to, "raftctl_reads", "Reads of any consistency", () -> counters().reads.sum());
+    counter("raftctl_reads", "Reads of any consistency", () -> counters().reads.sum());
     counter(
-        to,
         "raftctl_inbox_full",
         "Messages and requests refused because the queue was full",
         () -> counters().inboxFull.sum());
-    counter(to, "raftctl_log_syncs", "Syncs of the log", () -> counters().syncs.sum());
+    counter("raftctl_log_syncs", "Syncs of the log", () -> counters().syncs.sum());
     counter(
-        to,
         "raftctl_log_sync_seconds",
         "Time spent in syncs of the log",
         () -> counters().syncNanos.sum() / 1e9);
     gauge(
-        to,
         "raftctl_log_sync_seconds_max",
         "The longest sync of the log since the start",
         () -> counters().syncNanosMax.get() / 1e9);
   }
 
-  private void registerRoom(PrometheusRegistry to) {
+  private void registerRoom() {
     gauge(
-        to,
         "raftctl_disk_full",
         "1 if the disk is full, and the node takes no commands",
         () -> status().diskFull() ? 1 : 0);
     gauge(
-        to,
         "raftctl_memory_full",
         "1 if memory is full or at its quota, and the node takes at most commands that free memory",
         () -> status().memoryFull() ? 1 : 0);
@@ -158,124 +147,102 @@ final class NodeMetrics {
     return served.node().counters();
   }
 
-  private void registerTraffic(PrometheusRegistry to) {
-    counter(to, "raftctl_messages_sent", "Messages sent", traffic.sent::sum);
-    counter(to, "raftctl_messages_received", "Messages received", traffic.received::sum);
-    CounterWithCallback.builder()
-        .name("raftctl_messages_dropped")
-        .help(
-            "Messages dropped because a link was blocked (fault), or because the peer was"
-                + " unreachable or too slow (queue)")
-        .labelNames("reason")
-        .callback(
-            callback -> {
-              callback.call(traffic.droppedByFault.doubleValue(), "fault");
-              callback.call(traffic.droppedByQueue.doubleValue(), "queue");
-            })
-        .register(to);
-    GaugeWithCallback.builder()
-        .name("raftctl_peer_round_trip_seconds")
-        .help("Round trip to a peer")
-        .labelNames("peer")
-        .callback(
-            callback ->
-                traffic
-                    .roundTrips
-                    .shortest()
-                    .forEach((peer, time) -> callback.call(time.toNanos() / 1e9, peer.value())))
-        .register(to);
+  private void registerTraffic() {
+    counter("raftctl_messages_sent", "Messages sent", traffic.sent::sum);
+    counter("raftctl_messages_received", "Messages received", traffic.received::sum);
     counter(
-        to, "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
+        "raftctl_messages_dropped",
+        "Messages dropped because a link was blocked (fault), or because the peer was"
+            + " unreachable or too slow (queue)",
+        "reason",
+        sample -> {
+          sample.call(traffic.droppedByFault.doubleValue(), "fault");
+          sample.call(traffic.droppedByQueue.doubleValue(), "queue");
+        });
+    gauge(
+        "raftctl_peer_round_trip_seconds",
+        "Round trip to a peer",
+        "peer",
+        sample ->
+            traffic
+                .roundTrips
+                .shortest()
+                .forEach((peer, time) -> sample.call(time.toNanos() / 1e9, peer.value())));
+    counter("raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
   }
 
-  private void registerBudget(PrometheusRegistry to) {
-    shareGauge(to, "raftctl_budget_limit_bytes", "The size of a share", budget::limit);
-    shareGauge(to, "raftctl_budget_used_bytes", "The part of a share in use", budget::used);
-    shareGauge(to, "raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
-    CounterWithCallback.builder()
-        .name("raftctl_budget_refusals")
-        .help("How often a share had no room")
-        .labelNames("share")
-        .callback(callback -> eachShare(budget::refusals, (name, n) -> callback.call(n, name)))
-        .register(to);
+  private void registerBudget() {
+    shareGauge("raftctl_budget_limit_bytes", "The size of a share", budget::limit);
+    shareGauge("raftctl_budget_used_bytes", "The part of a share in use", budget::used);
+    shareGauge("raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
+    counter(
+        "raftctl_budget_refusals",
+        "How often a share had no room",
+        "share",
+        sample -> eachShare(budget::refusals, sample::call));
   }
 
-  private static void shareGauge(
-      PrometheusRegistry to, String metric, String help, ToLongFunction<Share> value) {
-    GaugeWithCallback.builder()
-        .name(metric)
-        .help(help)
-        .labelNames("share")
-        .callback(callback -> eachShare(value, (name, n) -> callback.call(n, name)))
-        .register(to);
+  private void shareGauge(String name, String help, ToLongFunction<Share> value) {
+    gauge(name, help, "share", sample -> eachShare(value, sample::call));
   }
 
-  private static void eachShare(ToLongFunction<Share> value, ObjDoubleConsumer<String> sample) {
+  private static void eachShare(ToLongFunction<Share> value, BiConsumer<Double, String> sample) {
     for (Share share : Share.values()) {
-      sample.accept(share.name().toLowerCase(Locale.ROOT), (double) value.applyAsLong(share));
+      sample.accept((double) value.applyAsLong(share), share.name().toLowerCase(Locale.ROOT));
     }
   }
 
-  private void registerCertificates(PrometheusRegistry to) {
-    GaugeWithCallback.builder()
-        .name("raftctl_certificate_expiry_time_seconds")
-        .help("When a certificate of the node or its authority expires, in seconds since 1970")
-        .labelNames("file")
-        .callback(
-            callback ->
-                certificates
-                    .firstToEnd()
-                    .forEach(
-                        (file, first) ->
-                            callback.call(
-                                (double) first.getNotAfter().toInstant().getEpochSecond(), file)))
-        .register(to);
+  private void registerCertificates() {
+    gauge(
+        "raftctl_certificate_expiry_time_seconds",
+        "When a certificate of the node or its authority expires, in seconds since 1970",
+        "file",
+        sample ->
+            certificates
+                .firstToEnd()
+                .forEach(
+                    (file, first) ->
+                        sample.call(
+                            (double) first.getNotAfter().toInstant().getEpochSecond(), file)));
   }
 
-  private static void registerProcess(PrometheusRegistry to) {
+  private void registerProcess() {
     var runtime = ManagementFactory.getRuntimeMXBean();
     var memory = ManagementFactory.getMemoryMXBean();
     gauge(
-        to,
         "process_start_time_seconds",
         "When the process started, in seconds since 1970",
         () -> runtime.getStartTime() / 1e3);
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean system) {
-      counter(
-          to, "process_cpu_seconds", "Processor time used", () -> system.getProcessCpuTime() / 1e9);
-      gauge(to, "process_open_fds", "Open files", system::getOpenFileDescriptorCount);
+      counter("process_cpu_seconds", "Processor time used", () -> system.getProcessCpuTime() / 1e9);
+      gauge("process_open_fds", "Open files", system::getOpenFileDescriptorCount);
     }
     // `etcdctl check datascale` needs it.
     GaugeWithCallback.builder()
         .name("process_resident_memory_bytes")
         .help("Memory that the process takes")
-        .callback(callback -> residentBytes().ifPresent(callback::call))
-        .register(to);
-    GaugeWithCallback.builder()
-        .name("jvm_memory_used_bytes")
-        .help("Memory that the JVM uses")
-        .labelNames("area")
-        .callback(
-            callback -> {
-              callback.call(used(memory.getHeapMemoryUsage()), "heap");
-              callback.call(used(memory.getNonHeapMemoryUsage()), "nonheap");
-            })
-        .register(to);
+        .callback(sample -> residentBytes().ifPresent(sample::call))
+        .register(requireNonNull(registry));
     gauge(
-        to,
+        "jvm_memory_used_bytes",
+        "Memory that the JVM uses",
+        "area",
+        sample -> {
+          sample.call(used(memory.getHeapMemoryUsage()), "heap");
+          sample.call(used(memory.getNonHeapMemoryUsage()), "nonheap");
+        });
+    gauge(
         "jvm_threads_current",
         "Platform threads",
         ManagementFactory.getThreadMXBean()::getThreadCount);
-    CounterWithCallback.builder()
-        .name("jvm_gc_collection_seconds")
-        .help("Time spent in garbage collection")
-        .labelNames("gc")
-        .callback(
-            callback ->
-                ManagementFactory.getGarbageCollectorMXBeans()
-                    .forEach(gc -> callback.call(gc.getCollectionTime() / 1e3, gc.getName())))
-        .register(to);
+    counter(
+        "jvm_gc_collection_seconds",
+        "Time spent in garbage collection",
+        "gc",
+        sample ->
+            ManagementFactory.getGarbageCollectorMXBeans()
+                .forEach(gc -> sample.call(gc.getCollectionTime() / 1e3, gc.getName())));
   }
 
   /// The memory that this process takes; nothing on other systems than Linux.
@@ -294,20 +261,39 @@ final class NodeMetrics {
     return usage.getUsed();
   }
 
-  private static void gauge(PrometheusRegistry to, String name, String help, DoubleSupplier value) {
+  private void gauge(String name, String help, DoubleSupplier value) {
     GaugeWithCallback.builder()
         .name(name)
         .help(help)
-        .callback(callback -> callback.call(value.getAsDouble()))
-        .register(to);
+        .callback(sample -> sample.call(value.getAsDouble()))
+        .register(requireNonNull(registry));
   }
 
-  private static void counter(
-      PrometheusRegistry to, String name, String help, DoubleSupplier value) {
+  private void gauge(
+      String name, String help, String label, Consumer<GaugeWithCallback.Callback> samples) {
+    GaugeWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(label)
+        .callback(samples)
+        .register(requireNonNull(registry));
+  }
+
+  private void counter(String name, String help, DoubleSupplier value) {
     CounterWithCallback.builder()
         .name(name)
         .help(help)
-        .callback(callback -> callback.call(value.getAsDouble()))
-        .register(to);
+        .callback(sample -> sample.call(value.getAsDouble()))
+        .register(requireNonNull(registry));
+  }
+
+  private void counter(
+      String name, String help, String label, Consumer<CounterWithCallback.Callback> samples) {
+    CounterWithCallback.builder()
+        .name(name)
+        .help(help)
+        .labelNames(label)
+        .callback(samples)
+        .register(requireNonNull(registry));
   }
 }

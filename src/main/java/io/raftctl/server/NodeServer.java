@@ -250,7 +250,7 @@ public final class NodeServer implements AutoCloseable {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log);
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
-    NodeMetrics metrics = new NodeMetrics(served, traffic, certificates, budget);
+    NodeMetrics metrics = new NodeMetrics(served, certificates, budget);
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
