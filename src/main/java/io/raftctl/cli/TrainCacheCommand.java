@@ -27,6 +27,7 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.StartException;
+import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.PutLoad;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -126,8 +127,8 @@ final class TrainCacheCommand extends Subcommand {
     Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
     NodeTls tls = new NodeTls(identity, NodeTls.Mode.ACCEPT);
-    NodeSettings second = settings(data, ports, 1).withTls(tls);
-    try (NodeServer first = NodeServer.start(settings(data, ports, 0).withTls(tls), _ -> {})) {
+    NodeSettings second = settings(data, ports, 1, tls);
+    try (NodeServer first = NodeServer.start(settings(data, ports, 0, tls), _ -> {})) {
       String endpoint = String.valueOf(first.address());
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
         runCommands(endpoint, data);
@@ -183,7 +184,7 @@ final class TrainCacheCommand extends Subcommand {
     }
   }
 
-  private static NodeSettings settings(Path data, Ports ports, int index) {
+  private static NodeSettings settings(Path data, Ports ports, int index, NodeTls tls) {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
     for (int i = 0; i < ports.nodes(); i++) {
       peers.put(id(i), new Address(LocalCluster.HOST, ports.client(i)));
@@ -198,10 +199,13 @@ final class TrainCacheCommand extends Subcommand {
         data.resolve("node-" + index),
         Duration.ofMillis(NodeTimes.ELECTION_MILLIS),
         Duration.ofMillis(NodeTimes.HEARTBEAT_MILLIS),
+        Duration.ZERO,
         true,
         false,
         64 << 20,
-        data.resolve("ready-" + index));
+        data.resolve("ready-" + index),
+        tls,
+        EtcdSettings.DEFAULT);
   }
 
   private static NodeId id(int index) {

@@ -67,7 +67,8 @@ class ListenerTest {
   }
 
   private NodeServer start(EtcdSettings settings) throws StartException {
-    return NodeServer.start(TestServer.alone(folder.resolve("data")).withEtcd(settings), _ -> {});
+    return NodeServer.start(
+        TestSettings.withEtcd(TestServer.alone(folder.resolve("data")), settings), _ -> {});
   }
 
   private static int status(Address port, String path) throws IOException {

@@ -34,7 +34,7 @@ class MachineFaultsTest {
   private void start(boolean faults) throws Exception {
     server =
         NodeServer.start(
-            new NodeSettings(
+            TestSettings.plain(
                 "test",
                 new NodeId("1"),
                 new Address("127.0.0.1", 0),

@@ -36,7 +36,7 @@ class MovedHostTest {
   private final SortedMap<NodeId, Address> peers = new TreeMap<>();
 
   private NodeSettings settings(String id, Address listen) {
-    return new NodeSettings(
+    return TestSettings.plain(
         "test",
         new NodeId(id),
         listen,
@@ -147,9 +147,12 @@ class MovedHostTest {
     Queue<String> log = new ConcurrentLinkedQueue<>();
     Queue<String> logOfMoved = new ConcurrentLinkedQueue<>();
     TlsIdentity.useInProcess(trusted.identity());
-    try (NodeServer _ = NodeServer.start(settings("1", first).withTls(trusted), _ -> {});
-        NodeServer _ = NodeServer.start(settings("3", everywhere).withTls(misnamed), log::add);
-        NodeServer _ = NodeServer.start(settings("2", now).withTls(trusted), logOfMoved::add)) {
+    try (NodeServer _ =
+            NodeServer.start(TestSettings.withTls(settings("1", first), trusted), _ -> {});
+        NodeServer _ =
+            NodeServer.start(TestSettings.withTls(settings("3", everywhere), misnamed), log::add);
+        NodeServer _ =
+            NodeServer.start(TestSettings.withTls(settings("2", now), trusted), logOfMoved::add)) {
       Await.until(
           "node 2 has moved",
           () -> logOfMoved.stream().anyMatch(line -> line.startsWith("no other node reaches")));

@@ -74,8 +74,8 @@ class NodeCertificatesTest {
   }
 
   private static NodeSettings settings(TlsIdentity identity, TlsVersion lowest) {
-    return TestServer.settings("1", Map.of())
-        .withTls(new NodeTls(identity, NodeTls.Mode.REQUIRE, lowest));
+    return TestSettings.withTls(
+        TestServer.settings("1", Map.of()), new NodeTls(identity, NodeTls.Mode.REQUIRE, lowest));
   }
 
   private static void awaitLine(TestServer server, String text) {

@@ -33,7 +33,7 @@ class NodeServerTest {
   @TempDir private Path folder;
 
   private NodeSettings settings(Address listen, Address http, Path readyFile) {
-    return new NodeSettings(
+    return TestSettings.plain(
         "test",
         new NodeId("1"),
         listen,
@@ -149,7 +149,7 @@ class NodeServerTest {
   }
 
   private NodeSettings joining(Address listen, Address seed) {
-    return new NodeSettings(
+    return TestSettings.plain(
         "test",
         new NodeId("4"),
         listen,
@@ -276,7 +276,7 @@ class NodeServerTest {
       NodeSettings good, String cluster, Duration heartbeat, Map<String, Address> peers) {
     TreeMap<NodeId, Address> members = new TreeMap<>();
     peers.forEach((id, address) -> members.put(new NodeId(id), address));
-    return new NodeSettings(
+    return TestSettings.plain(
         cluster,
         good.id(),
         good.listen(),
@@ -437,7 +437,7 @@ class NodeServerTest {
 
   private static NodeSettings withPackets(String id, Map<String, Address> peers) throws Exception {
     NodeSettings plain = TestServer.settings(id, peers);
-    return new NodeSettings(
+    return TestSettings.plain(
         plain.cluster(),
         plain.id(),
         plain.listen(),

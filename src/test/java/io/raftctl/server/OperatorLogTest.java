@@ -64,8 +64,8 @@ class OperatorLogTest {
   private TestServer serverFor(String client) throws Exception {
     TlsIdentity.useInProcess(identity(client));
     return new TestServer(
-        TestServer.settings("1", Map.of())
-            .withTls(new NodeTls(identity("1"), NodeTls.Mode.REQUIRE)));
+        TestSettings.withTls(
+            TestServer.settings("1", Map.of()), new NodeTls(identity("1"), NodeTls.Mode.REQUIRE)));
   }
 
   private static int post(Address server, String path, String json) throws IOException {
@@ -99,8 +99,9 @@ class OperatorLogTest {
   void actsThroughTheJsonOfEtcdAreLogged() throws Exception {
     TlsIdentity.useInProcess(identity("ann"));
     NodeSettings settings =
-        TestServer.alone(folder.resolve("data"))
-            .withTls(new NodeTls(identity("1"), NodeTls.Mode.REQUIRE));
+        TestSettings.withTls(
+            TestServer.alone(folder.resolve("data")),
+            new NodeTls(identity("1"), NodeTls.Mode.REQUIRE));
     Queue<String> log = new ConcurrentLinkedQueue<>();
     try (NodeServer server = NodeServer.start(settings, log::add)) {
       assertThat(post(server.address(), "/v3/cluster/member/remove", "{\"ID\":\"5\"}"))

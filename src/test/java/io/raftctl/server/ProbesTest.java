@@ -73,7 +73,8 @@ class ProbesTest {
 
   @Test
   void imageIsHealthyWhileItsNodeServesTls() throws Exception {
-    TestServer server = new TestServer(TestServer.settings("1", Map.of()).withTls(tls()));
+    TestServer server =
+        new TestServer(TestSettings.withTls(TestServer.settings("1", Map.of()), tls()));
     String http = server.server.http().toString();
     assertThat(imageCheck(http, "1.crt")).isZero();
     server.close();
@@ -91,7 +92,8 @@ class ProbesTest {
             .map(found -> found.group(1))
             .toList();
     assertThat(paths).containsOnly("/livez", "/readyz");
-    try (TestServer server = new TestServer(TestServer.settings("1", Map.of()).withTls(tls()))) {
+    try (TestServer server =
+        new TestServer(TestSettings.withTls(TestServer.settings("1", Map.of()), tls()))) {
       TlsIdentity.useInProcess(
           TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {}));
       for (String path : paths) {

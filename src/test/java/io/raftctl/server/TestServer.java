@@ -56,7 +56,7 @@ public final class TestServer implements AutoCloseable {
   public static NodeSettings settings(String id, Map<String, Address> peers) {
     SortedMap<NodeId, Address> members = new TreeMap<>();
     peers.forEach((peer, address) -> members.put(new NodeId(peer), address));
-    return new NodeSettings(
+    return TestSettings.plain(
         "test",
         new NodeId(id),
         new Address("127.0.0.1", 0),
@@ -74,7 +74,7 @@ public final class TestServer implements AutoCloseable {
 
   /// Settings of a cluster of one on free ports, for a node with a store and a disk.
   public static NodeSettings alone(Path data) {
-    return new NodeSettings(
+    return TestSettings.plain(
         "test",
         new NodeId("1"),
         new Address("127.0.0.1", 0),

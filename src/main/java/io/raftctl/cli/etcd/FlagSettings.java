@@ -73,21 +73,22 @@ final class FlagSettings {
       log.accept("uses the data in %s, and not the other data in %s".formatted(folder, data));
     }
     return new NodeSettings(
-            member.cluster(),
-            member.id(),
-            listen.address(),
-            ANY_PORT,
-            member.peers(),
-            member.join(),
-            folder,
-            Duration.ofMillis(election),
-            Duration.ofMillis(heartbeat),
-            false,
-            false,
-            SNAPSHOT_BYTES,
-            null)
-        .withTls(tls)
-        .withEtcd(etcd);
+        member.cluster(),
+        member.id(),
+        listen.address(),
+        ANY_PORT,
+        member.peers(),
+        member.join(),
+        folder,
+        Duration.ofMillis(election),
+        Duration.ofMillis(heartbeat),
+        Duration.ZERO,
+        false,
+        false,
+        SNAPSHOT_BYTES,
+        null,
+        tls,
+        etcd);
   }
 
   private static EtcdSettings etcd(FlagValues flags, TlsFlags files) throws ClusterException {

@@ -17,8 +17,8 @@ import io.raftctl.client.store.StoreClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
-import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestSettings;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.testing.FreePorts;
@@ -247,7 +247,7 @@ class RestoredClusterTest {
 
   private NodeServer start(String id, SortedMap<NodeId, Address> peers) throws Exception {
     return NodeServer.start(
-        new NodeSettings(
+        TestSettings.plain(
             "new",
             new NodeId(id),
             peers.get(new NodeId(id)),

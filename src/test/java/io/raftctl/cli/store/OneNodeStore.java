@@ -6,8 +6,8 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
-import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
@@ -34,7 +34,7 @@ public final class OneNodeStore implements AutoCloseable {
     Address address = new Address("127.0.0.1", FreePorts.choose(1).getFirst());
     server =
         NodeServer.start(
-            new NodeSettings(
+            TestSettings.plain(
                 cluster,
                 id,
                 address,

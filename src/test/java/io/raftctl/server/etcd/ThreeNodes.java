@@ -9,6 +9,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.grpc.Channels;
@@ -68,7 +69,8 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   private NodeSettings settings(NodeId node) {
-    return new NodeSettings(
+    return TestSettings.withEtcd(
+        TestSettings.plain(
             "test",
             node,
             members.get(node),
@@ -81,8 +83,8 @@ final class ThreeNodes implements AutoCloseable {
             false,
             false,
             64 << 20,
-            null)
-        .withEtcd(etcd);
+            null),
+        etcd);
   }
 
   List<ManagedChannel> channels() {

@@ -6,6 +6,7 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestSettings;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -38,7 +39,7 @@ final class ServedCluster implements AutoCloseable {
   void start(String id) throws StartException {
     NodeId node = new NodeId(id);
     NodeSettings settings =
-        new NodeSettings(
+        TestSettings.plain(
             "test",
             node,
             members.get(node),
