@@ -11,7 +11,6 @@ import io.raftctl.server.connection.GuardedService;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
-import io.raftctl.service.AccessControl;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.ShownCertificate;
@@ -36,21 +35,17 @@ final class ClientPort implements AutoCloseable {
 
   /// Binds the port. It answers requests from then on.
   ///
-  /// @param ofNodes whether other nodes use the port
-  /// @param access decides which requests are allowed
+  /// @param offered the services of gRPC
   static ClientPort bind(
       Address address,
-      ClientServices services,
-      boolean ofNodes,
-      AccessControl access,
+      Routes routes,
+      List<ServerServiceDefinition> offered,
       Connections all,
       IoThread io,
       PortTls tls)
       throws IOException {
     InetSocketAddress resolved =
         new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-    Routes routes = services.routes().forClients(access);
-    List<ServerServiceDefinition> offered = services.grpc(access, ofNodes);
     PortSniffer connections =
         new PortSniffer(routes, tls, all, GuardedService.lastingPaths(offered));
     Server server =

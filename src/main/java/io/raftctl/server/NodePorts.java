@@ -1,7 +1,7 @@
 package io.raftctl.server;
 
+import io.grpc.ServerServiceDefinition;
 import io.raftctl.api.Address;
-import io.raftctl.node.Node;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
@@ -13,6 +13,7 @@ import io.raftctl.service.AccessControl;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
+import io.raftctl.transport.grpc.PeerService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,41 +25,41 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Opens the ports of a node: one for clients and nodes, those for clients only, those for
 /// monitoring, and one for operators.
 final class NodePorts {
   private final NodeSettings settings;
-  private final Node node;
+  private final RouteTable routes;
   private final IoThread io;
   private final Connections connections;
   private final Consumer<String> log;
   private final Consumer<Runnable> taken;
   private final AccessControl access;
 
-  /// @param node knows the tokens of clients
   /// @param taken receives the actions that close the ports
   NodePorts(
       NodeSettings settings,
-      Node node,
+      RouteTable routes,
       IoThread io,
       Budget budget,
       Consumer<String> log,
       Consumer<Runnable> taken) {
     this.settings = settings;
-    this.node = node;
+    this.routes = routes;
     this.io = io;
     this.connections = new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log);
     this.log = log;
     this.taken = taken;
     NodeTls tls = settings.tls();
-    this.access = new AccessControl(node, tls != null && tls.mode() == NodeTls.Mode.REQUIRE, log);
+    this.access = access(tls != null && tls.mode() == NodeTls.Mode.REQUIRE);
   }
 
   /// Opens the port for clients and nodes, which answers at once.
   ///
   /// @param refused called when a connection is refused because of TLS
-  Address openForNodes(ClientServices services, Runnable refused) throws StartException {
+  Address openForNodes(PeerService peers, Runnable refused) throws StartException {
     PortTls tls =
         tls(
             refusal -> {
@@ -66,18 +67,18 @@ final class NodePorts {
               log.accept(refusal);
             });
     String option = option("--listen", "--listen-peer-urls");
-    return open(services, true, settings.listen(), option, access, tls);
+    return open(peers, settings.listen(), option, access, tls);
   }
 
   /// Opens the ports for clients only, which answer at once.
-  List<Address> openForClients(ClientServices services) throws StartException {
+  List<Address> openForClients() throws StartException {
     List<Listener> wanted = settings.etcd().clients();
     Map<Address, Address> open = new HashMap<>();
     for (Map.Entry<Address, List<Listener>> port : ports(wanted).entrySet()) {
       Address address = port.getKey();
       List<Listener> urls = port.getValue();
       String option = "--listen-client-urls";
-      open.put(address, open(services, false, address, option, access(urls), tls(urls)));
+      open.put(address, open(null, address, option, access(needsCertificate(urls)), tls(urls)));
     }
     return wanted.stream().map(Listener::address).map(open::get).toList();
   }
@@ -88,16 +89,18 @@ final class NodePorts {
         .collect(Collectors.groupingBy(Listener::address, LinkedHashMap::new, Collectors.toList()));
   }
 
+  /// @param peers takes the messages of other nodes; null on a port for clients only
   private Address open(
-      ClientServices services,
-      boolean ofNodes,
+      @Nullable PeerService peers,
       Address address,
       String option,
       AccessControl allowed,
       PortTls tls)
       throws StartException {
     try {
-      ClientPort port = ClientPort.bind(address, services, ofNodes, allowed, connections, io, tls);
+      List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
+      ClientPort port =
+          ClientPort.bind(address, routes.forClients(allowed), grpc, connections, io, tls);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -106,29 +109,24 @@ final class NodePorts {
   }
 
   /// Opens the ports for monitoring, which answer at once.
-  void openForMonitoring(ClientServices services) throws StartException {
+  void openForMonitoring() throws StartException {
     for (List<Listener> urls : ports(settings.etcd().monitoring()).values()) {
-      HttpPort port =
-          open(
-              services.routes().forMonitoring(access(urls)),
-              urls.getFirst().address(),
-              "--listen-metrics-urls",
-              tls(urls));
-      port.start();
+      Routes table = routes.forMonitoring(access(needsCertificate(urls)));
+      open(table, urls.getFirst().address(), "--listen-metrics-urls", tls(urls)).start();
     }
   }
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
-  HttpPort openForOperators(ClientServices services) throws StartException {
-    return open(services.routes().forOperators(access), settings.http(), "--http", tls(log));
+  HttpPort openForOperators() throws StartException {
+    return open(routes.forOperators(access), settings.http(), "--http", tls(log));
   }
 
-  private HttpPort open(Routes routes, Address address, String option, PortTls tls)
+  private HttpPort open(Routes table, Address address, String option, PortTls tls)
       throws StartException {
     try {
       InetSocketAddress resolved =
           new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-      HttpPort port = HttpPort.bind(resolved, routes, connections, io, tls);
+      HttpPort port = HttpPort.bind(resolved, table, connections, io, tls);
       taken.accept(port::close);
       return port;
     } catch (IOException e) {
@@ -136,8 +134,8 @@ final class NodePorts {
     }
   }
 
-  private AccessControl access(List<Listener> port) {
-    return new AccessControl(node, needsCertificate(port), log);
+  private AccessControl access(boolean isRequired) {
+    return new AccessControl(routes.served().node(), isRequired, log);
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain
@@ -184,9 +182,6 @@ final class NodePorts {
         cause instanceof UnknownHostException || reason.startsWith("Cannot assign")
             ? "give " + option + " an address of this host"
             : "choose another " + option + ", or stop the program that uses it";
-    return new StartException(
-        StartException.Kind.LOCAL_IO,
-        "cannot listen on %s (%s); %s".formatted(address, reason, hint),
-        e);
+    return StartException.local("cannot listen on %s (%s); %s".formatted(address, reason, hint), e);
   }
 }

@@ -205,7 +205,7 @@ public final class NodeServer implements AutoCloseable {
             false,
             Limits.TIMEOUT_DEFAULT,
             new LiveEvents(knownMembers::members, events, clock));
-    HttpPort operatorPort = bindPorts(served, admin, page, traffic, peerService(faults, traffic));
+    HttpPort operatorPort = bindPorts(served, admin, page, peerService(faults, traffic));
     // Not earlier: if this node is started twice, the second process finds its ports in use, and
     // must leave the file of the first one.
     new ReadyFile(settings.readyFile()).delete();
@@ -240,12 +240,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /// Binds all ports. All of them answer at once, except the port for operators.
-  private HttpPort bindPorts(
-      ServedNode served,
-      PeerAdmin admin,
-      LivePage page,
-      MessageCounts traffic,
-      PeerService peerService)
+  private HttpPort bindPorts(ServedNode served, PeerAdmin admin, LivePage page, PeerService peers)
       throws StartException {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log);
@@ -256,14 +251,13 @@ public final class NodeServer implements AutoCloseable {
     NodeServices layer =
         new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io);
     taken.push(layer::close);
-    ClientServices services =
-        new ClientServices(layer, new RouteTable(served, layer, page, metrics), peerService);
-    NodePorts ports = new NodePorts(settings, gate, io, budget, log, taken::push);
-    listening = ports.openForNodes(services, knownMembers::refusedConnection);
+    RouteTable routes = new RouteTable(served, layer, page, metrics);
+    NodePorts ports = new NodePorts(settings, routes, io, budget, log, taken::push);
+    listening = ports.openForNodes(peers, knownMembers::refusedConnection);
     knownMembers.listening(listening);
-    attributes = settings.etcd().attributesAt(ports.openForClients(services));
-    ports.openForMonitoring(services);
-    HttpPort operators = ports.openForOperators(services);
+    attributes = settings.etcd().attributesAt(ports.openForClients());
+    ports.openForMonitoring();
+    HttpPort operators = ports.openForOperators();
     http = http.withPort(operators.port());
     return operators;
   }
@@ -302,8 +296,7 @@ public final class NodeServer implements AutoCloseable {
       String obstacle = program.begin();
       if (obstacle != null) {
         // The reason may be temporary, so a supervisor may start the node again.
-        throw new StartException(
-            StartException.Kind.LOCAL_IO, obstacle + "; correct --exec, or start the node again");
+        throw StartException.local(obstacle + "; correct --exec, or start the node again", null);
       }
     }
   }

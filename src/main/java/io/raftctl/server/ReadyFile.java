@@ -79,8 +79,7 @@ record ReadyFile(@Nullable Path path) {
   }
 
   private StartException cannotWrite(String reason, @Nullable IOException cause) {
-    return new StartException(
-        StartException.Kind.LOCAL_IO,
+    return StartException.local(
         "cannot write the ready file " + path + " (" + reason + "); choose another --ready-file",
         cause);
   }

@@ -17,18 +17,17 @@ public final class StartException extends Exception {
     LOCAL_IO
   }
 
-  StartException(Kind kind, String message) {
-    super(message);
-    this.kind = kind;
-  }
-
-  StartException(Kind kind, String message, @Nullable Throwable cause) {
+  private StartException(Kind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
   }
 
   static StartException usage(String message) {
-    return new StartException(Kind.USAGE, message);
+    return new StartException(Kind.USAGE, message, null);
+  }
+
+  static StartException local(String message, @Nullable Throwable cause) {
+    return new StartException(Kind.LOCAL_IO, message, cause);
   }
 
   /// The message without the hint.

@@ -78,10 +78,9 @@ final class StoredNode {
       taken.accept(node::close);
       return node;
     } catch (IOException e) {
-      throw new StartException(
-          StartException.Kind.LOCAL_IO, String.valueOf(StorageException.failed(e).getMessage()), e);
+      throw StartException.local(String.valueOf(StorageException.failed(e).getMessage()), e);
     } catch (StorageException e) {
-      throw new StartException(StartException.Kind.LOCAL_IO, String.valueOf(e.getMessage()), e);
+      throw StartException.local(String.valueOf(e.getMessage()), e);
     }
   }
 
