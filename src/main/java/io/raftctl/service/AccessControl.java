@@ -16,20 +16,11 @@ import java.util.function.Consumer;
 /// If a request has a token, only the token decides its permissions, even if the client also has a
 /// certificate. An unknown token from a cookie is ignored if its client has a certificate or needs
 /// none.
-public final class AccessControl {
+///
+/// @param isRequired whether each client needs a certificate or a token
+/// @param log receives a line for each act of an operator with a certificate or a token
+public record AccessControl(Node node, boolean isRequired, Consumer<String> log) {
   private static final int DETAILS_CHARS_MAX = 1000;
-
-  private final Node node;
-  private final boolean isRequired;
-  private final Consumer<String> log;
-
-  /// @param isRequired whether each client needs a certificate or a token
-  /// @param log receives a line for each act of an operator with a certificate or a token
-  public AccessControl(Node node, boolean isRequired, Consumer<String> log) {
-    this.node = node;
-    this.isRequired = isRequired;
-    this.log = log;
-  }
 
   /// @return the client, whose permissions include the needed role
   /// @throws RequestException if the client may not send this request

@@ -27,29 +27,17 @@ import org.jspecify.annotations.Nullable;
 /// thread may call.
 ///
 /// The methods throw a [RequestException] if the request is refused.
-public final class Admission {
-  private final Node node;
-  private final Map<NodeId, Address> members;
-  private final @Nullable KeyValueStore store;
-  private final int operationsMax;
-  private final int requestBytesMax;
-
-  /// @param members the known addresses
-  /// @param store null if a program is the state machine
-  /// @param operationsMax etcd's limit for the comparisons, or the operations of a branch
-  /// @param requestBytesMax etcd's limit for a write
-  public Admission(
-      Node node,
-      Map<NodeId, Address> members,
-      @Nullable KeyValueStore store,
-      int operationsMax,
-      int requestBytesMax) {
-    this.node = node;
-    this.members = members;
-    this.store = store;
-    this.operationsMax = operationsMax;
-    this.requestBytesMax = requestBytesMax;
-  }
+///
+/// @param members the known addresses
+/// @param store null if a program is the state machine
+/// @param operationsMax etcd's limit for the comparisons, or the operations of a branch
+/// @param requestBytesMax etcd's limit for a write
+public record Admission(
+    Node node,
+    Map<NodeId, Address> members,
+    @Nullable KeyValueStore store,
+    int operationsMax,
+    int requestBytesMax) {
 
   /// Checks a command for the state machine, in text or as an encoded [Request].
   void checkCommand(Caller caller, byte[] command) {

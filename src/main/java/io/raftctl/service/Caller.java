@@ -24,16 +24,7 @@ public record Caller(
   public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.ALL, () -> {});
 
   public Caller(Entrance entrance, Permissions permissions, Runnable check) {
-    this(entrance, permissions, check, null, entrance.timeout());
-  }
-
-  public Caller(
-      Entrance entrance,
-      Permissions permissions,
-      Runnable check,
-      @Nullable RequestId writeId,
-      Duration timeout) {
-    this(entrance, permissions, check, writeId, timeout, RequestMemory.UNLIMITED);
+    this(entrance, permissions, check, null, entrance.timeout(), RequestMemory.UNLIMITED);
   }
 
   public Caller withMemory(RequestMemory limited) {

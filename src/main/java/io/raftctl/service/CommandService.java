@@ -30,28 +30,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A method throws a [RequestException] if [Admission] refuses the command. Otherwise it calls
 /// `done` once, as [Node#submit] does.
-public final class CommandService {
-  private final Node node;
-  private final Map<NodeId, Address> members;
-  private final Admission admission;
-  private final @Nullable ExecMachine program;
-  private final LongSupplier random;
-
-  /// @param members the known addresses
-  /// @param program the program that is the state machine, or null for the built-in one
-  /// @param random draws the ids that clients have not chosen
-  public CommandService(
-      Node node,
-      Map<NodeId, Address> members,
-      Admission admission,
-      @Nullable ExecMachine program,
-      LongSupplier random) {
-    this.node = node;
-    this.members = members;
-    this.admission = admission;
-    this.program = program;
-    this.random = random;
-  }
+///
+/// @param members the known addresses
+/// @param program the program that is the state machine, or null for the built-in one
+/// @param random draws the ids that clients have not chosen
+public record CommandService(
+    Node node,
+    Map<NodeId, Address> members,
+    Admission admission,
+    @Nullable ExecMachine program,
+    LongSupplier random) {
 
   /// An id for the request of a client that has given none.
   public RequestId newId() {

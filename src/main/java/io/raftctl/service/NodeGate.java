@@ -37,24 +37,23 @@ public final class NodeGate implements Node {
     node = started;
   }
 
-  @Override
-  public void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done) {
+  private void ifStarted(Consumer<Node> request, Consumer<? super Answer> refused) {
     Node there = node;
     if (there == null) {
-      done.accept(STARTING);
+      refused.accept(STARTING);
     } else {
-      there.submit(command, timeout, done);
+      request.accept(there);
     }
   }
 
   @Override
+  public void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done) {
+    ifStarted(there -> there.submit(command, timeout, done), done);
+  }
+
+  @Override
   public void ask(RequestId id, long since, Duration timeout, Consumer<? super Answer> done) {
-    Node there = node;
-    if (there == null) {
-      done.accept(STARTING);
-    } else {
-      there.ask(id, since, timeout, done);
-    }
+    ifStarted(there -> there.ask(id, since, timeout, done), done);
   }
 
   @Override
@@ -64,22 +63,12 @@ public final class NodeGate implements Node {
       Duration timeout,
       Runnable delayed,
       Consumer<? super Answer> done) {
-    Node there = node;
-    if (there == null) {
-      done.accept(STARTING);
-    } else {
-      there.read(command, consistency, timeout, delayed, done);
-    }
+    ifStarted(there -> there.read(command, consistency, timeout, delayed, done), done);
   }
 
   @Override
   public void transfer(@Nullable NodeId target, Duration timeout, Consumer<? super Answer> done) {
-    Node there = node;
-    if (there == null) {
-      done.accept(STARTING);
-    } else {
-      there.transfer(target, timeout, done);
-    }
+    ifStarted(there -> there.transfer(target, timeout, done), done);
   }
 
   @Override
@@ -88,23 +77,13 @@ public final class NodeGate implements Node {
       MembershipChange change,
       Duration timeout,
       Consumer<? super Answer> done) {
-    Node there = node;
-    if (there == null) {
-      done.accept(STARTING);
-    } else {
-      there.change(before, change, timeout, done);
-    }
+    ifStarted(there -> there.change(before, change, timeout, done), done);
   }
 
   @Override
   public void state(
       Duration timeout, Consumer<? super AppliedState> done, Consumer<? super Answer> failed) {
-    Node there = node;
-    if (there == null) {
-      failed.accept(STARTING);
-    } else {
-      there.state(timeout, done, failed);
-    }
+    ifStarted(there -> there.state(timeout, done, failed), failed);
   }
 
   @Override

@@ -81,7 +81,7 @@ final class SimulatedServices implements Background {
 
   /// A client with all permissions.
   static Caller caller(Entrance entrance, Duration timeout) {
-    return new Caller(entrance, Permissions.ALL, () -> {}, null, timeout);
+    return new Caller(entrance, Permissions.ALL, () -> {}).withTimeout(timeout);
   }
 
   CommandService commands() {

@@ -29,14 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves [RpcMethod]s on one port: it makes a [Caller] from the headers of each call, and a status
 /// from each problem.
-public final class GrpcEntrance {
-  private final AccessControl access;
-  private final LeaderRequirement requirement;
-
-  public GrpcEntrance(AccessControl access, LeaderRequirement requirement) {
-    this.access = access;
-    this.requirement = requirement;
-  }
+public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) {
 
   /// The services of the methods. gRPC answers their other methods with `UNIMPLEMENTED`.
   public List<ServerServiceDefinition> bind(List<RpcMethod<?, ?>> methods, Entrance entrance) {

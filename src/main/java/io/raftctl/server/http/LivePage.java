@@ -13,24 +13,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /// The page that shows the cluster at work, and the events for it.
-public final class LivePage {
-  private final String title;
-  private final boolean faults;
-  private final boolean processes;
-  private final Duration timeout;
-  private final LiveEvents events;
-
-  /// @param faults whether the readers of the page may cut links
-  /// @param processes whether they may end, pause and start nodes, by `POST /v1/process`
-  /// @param timeout the time limit of their writes
-  public LivePage(
-      String title, boolean faults, boolean processes, Duration timeout, LiveEvents events) {
-    this.title = title;
-    this.faults = faults;
-    this.processes = processes;
-    this.timeout = timeout;
-    this.events = events;
-  }
+///
+/// @param faults whether the readers of the page may cut links
+/// @param processes whether they may end, pause and start nodes, by `POST /v1/process`
+/// @param timeout the time limit of their writes
+public record LivePage(
+    String title, boolean faults, boolean processes, Duration timeout, LiveEvents events) {
 
   /// Answers `GET /`.
   public RouteResponse page() {

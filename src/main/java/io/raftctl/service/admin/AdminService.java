@@ -28,16 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows the cluster and its log, moves the leadership, and cuts links. A blocked node still
 /// answers, because only its links to peers are cut. Any thread may call.
-public final class AdminService {
+public record AdminService(ServedNode served, Peers peers) {
   private static final long LOG_POLL_MILLIS = 20;
-
-  private final ServedNode served;
-  private final Peers peers;
-
-  public AdminService(ServedNode served, Peers peers) {
-    this.served = served;
-    this.peers = peers;
-  }
 
   /// Asks all nodes for their status at the same time, and waits for the slowest one.
   ///

@@ -22,17 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
 /// Lists and changes the members. Any thread may call. A change waits for its outcome.
-public final class MemberService {
-  private final ServedNode served;
-  private final Peers peers;
-  private final BiConsumer<NodeId, Address> introduced;
-
-  /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
-  public MemberService(ServedNode served, Peers peers, BiConsumer<NodeId, Address> introduced) {
-    this.served = served;
-    this.peers = peers;
-    this.introduced = introduced;
-  }
+///
+/// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
+public record MemberService(
+    ServedNode served, Peers peers, BiConsumer<NodeId, Address> introduced) {
 
   /// The members by the last configuration in this node's log.
   public Members list() {

@@ -23,18 +23,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// Lists, creates and revokes access tokens, on the leader. A change waits until all nodes that can
 /// be reached use it, or until the time of the request is over.
-public final class TokenService {
+public record TokenService(ServedNode served, CommandService commands, AdminService admin) {
   private static final long SPREAD_PAUSE_MILLIS = 20;
-
-  private final ServedNode served;
-  private final CommandService commands;
-  private final AdminService admin;
-
-  public TokenService(ServedNode served, CommandService commands, AdminService admin) {
-    this.served = served;
-    this.commands = commands;
-    this.admin = admin;
-  }
 
   public TokenList list() {
     var _ = served.requireLeader();

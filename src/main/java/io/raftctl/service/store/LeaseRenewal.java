@@ -13,16 +13,7 @@ import java.util.function.Consumer;
 
 /// Renews leases for clients, and tells their remaining time, while this node leads. Any thread may
 /// call.
-public final class LeaseRenewal {
-  private final NodeStore store;
-  private final LeaseTimes times;
-  private final Background background;
-
-  public LeaseRenewal(NodeStore store, LeaseTimes times, Background background) {
-    this.store = store;
-    this.times = times;
-    this.background = background;
-  }
+record LeaseRenewal(NodeStore store, LeaseTimes times, Background background) {
 
   /// Renews a lease, so that its whole time to live remains.
   ///

@@ -13,16 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The store of a running node, for the node's own work. Any thread may call.
-final class ReplicatedStore implements NodeStore {
-  private final Node node;
-  private final KeyValueStore local;
-  private final CommandService commands;
-
-  ReplicatedStore(Node node, KeyValueStore local, CommandService commands) {
-    this.node = node;
-    this.local = local;
-    this.commands = commands;
-  }
+record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
+    implements NodeStore {
 
   @Override
   public @Nullable KeySpace keySpace() {
