@@ -11,8 +11,6 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// Converts the changes of members in etcd's protocol. All methods throw [StatusRuntimeException]
@@ -69,12 +67,10 @@ final class MemberChange {
   }
 
   private NodeId member(long id) {
-    SortedSet<NodeId> all = new TreeSet<>(members.members());
-    all.removeIf(node -> EtcdIds.ofMember(node) != id);
-    if (all.isEmpty()) {
-      throw EtcdError.MEMBER_NOT_FOUND.toException();
-    }
-    return all.first();
+    return members.members().stream()
+        .filter(node -> EtcdIds.ofMember(node) == id)
+        .findFirst()
+        .orElseThrow(EtcdError.MEMBER_NOT_FOUND::toException);
   }
 
   private Address freeAddress(List<String> urls) {

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /// The routes for operators on the client port (docs/use/http.md).
 public record AdminRoutes(
@@ -39,7 +38,7 @@ public record AdminRoutes(
   }
 
   public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
-    JsonRequest json = JsonRequest.parse(request.body(), List.of("target", "timeoutMillis"));
+    JsonRequest json = request.json("target", "timeoutMillis");
     return admin
         .transfer(json.node("target"), json.timeout())
         .thenApply(target -> ok(new JsonObject(Map.of("target", target))));
@@ -47,9 +46,7 @@ public record AdminRoutes(
 
   public RouteResponse changeMembers(RouteRequest request, Caller caller)
       throws InterruptedException {
-    JsonRequest json =
-        JsonRequest.parse(
-            request.body(), List.of("add", "promote", "remove", "vote", "timeoutMillis"));
+    JsonRequest json = request.json("add", "promote", "remove", "vote", "timeoutMillis");
     members.change(
         MemberRequest.of(
             json.pairs("add"), json.words("promote"), json.words("remove"), json.flag("vote")),
@@ -60,9 +57,7 @@ public record AdminRoutes(
   public RouteResponse createToken(RouteRequest request, Caller caller)
       throws InterruptedException {
     JsonRequest json =
-        JsonRequest.parse(
-            request.body(),
-            List.of("hash", "name", "roles", "prefix", "requestId", "timeoutMillis"));
+        request.json("hash", "name", "roles", "prefix", "requestId", "timeoutMillis");
     AccessToken token;
     try {
       List<String> roles =
@@ -76,8 +71,7 @@ public record AdminRoutes(
 
   public RouteResponse revokeToken(RouteRequest request, Caller caller)
       throws InterruptedException {
-    JsonRequest json =
-        JsonRequest.parse(request.body(), List.of("id", "requestId", "timeoutMillis"));
+    JsonRequest json = request.json("id", "requestId", "timeoutMillis");
     return ok(tokens.revoke(withChoices(caller, json), text(json, "id")).json());
   }
 
@@ -95,21 +89,13 @@ public record AdminRoutes(
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
     // A client that waits for its first entry holds no memory meanwhile.
     if (from > served.node().status().commitIndex()) {
-      RouteResponse newest = shortLog(from, wait);
-      if (newest != null) {
-        return newest;
+      byte[] newest = logLines(from, wait);
+      if (newest.length <= Budget.SMALL_BYTES) {
+        return new RouteResponse(200, "application/x-ndjson", newest);
       }
     }
     Blocking.await(caller.memory().awaitRead(LOG_BYTES));
     return new RouteResponse(200, "application/x-ndjson", logLines(from, wait));
-  }
-
-  /// Null if the answer is long.
-  private @Nullable RouteResponse shortLog(long from, Duration wait) throws InterruptedException {
-    byte[] lines = logLines(from, wait);
-    return lines.length > Budget.SMALL_BYTES
-        ? null
-        : new RouteResponse(200, "application/x-ndjson", lines);
   }
 
   private byte[] logLines(long from, Duration wait) throws InterruptedException {
@@ -123,7 +109,7 @@ public record AdminRoutes(
 
   /// Cuts or heals links at the right node: the named one, the sender of the link, or this one.
   public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
-    JsonRequest json = JsonRequest.parse(request.body(), List.of("node", "from", "to"));
+    JsonRequest json = request.json("node", "from", "to");
     NodeId from = json.node("from");
     NodeId to = json.node("to");
     NodeId named = json.node("node");

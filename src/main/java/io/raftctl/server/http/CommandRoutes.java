@@ -25,7 +25,6 @@ import io.raftctl.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +33,8 @@ import java.util.concurrent.CompletableFuture;
 public record CommandRoutes(ServedNode served, CommandService commands) {
   public CompletableFuture<RouteResponse> submit(RouteRequest request, Caller caller) {
     JsonRequest json =
-        JsonRequest.parse(
-            request.body(),
-            List.of(
-                "command", "commandBase64", "requestId", "since", "settledBelow", "timeoutMillis"));
+        request.json(
+            "command", "commandBase64", "requestId", "since", "settledBelow", "timeoutMillis");
     byte[] command = json.command();
     RequestHeader header = header(json);
     Duration timeout = json.timeout();
@@ -78,9 +75,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
   }
 
   public CompletableFuture<RouteResponse> read(RouteRequest request, Caller caller) {
-    JsonRequest json =
-        JsonRequest.parse(
-            request.body(), List.of("command", "commandBase64", "consistency", "timeoutMillis"));
+    JsonRequest json = request.json("command", "commandBase64", "consistency", "timeoutMillis");
     Consistency consistency = json.consistency();
     CompletableFuture<RouteResponse> response = new CompletableFuture<>();
     SlowAnswer slow = new SlowAnswer(request, response::complete);
@@ -111,8 +106,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
   }
 
   public CompletableFuture<RouteResponse> outcome(RouteRequest request, Caller caller) {
-    JsonRequest json =
-        JsonRequest.parse(request.body(), List.of("requestId", "since", "cancel", "timeoutMillis"));
+    JsonRequest json = request.json("requestId", "since", "cancel", "timeoutMillis");
     RequestId id = json.requestId();
     if (id == null) {
       throw RequestException.invalid("'requestId' is missing");

@@ -112,6 +112,11 @@ public record RouteRequest(
     return (method.equals("HEAD") ? "GET" : method) + " " + path;
   }
 
+  /// The body, which is a JSON object with no other fields than these.
+  JsonRequest json(String... fields) {
+    return JsonRequest.parse(body, List.of(fields));
+  }
+
   /// A whole number in the query; null if it is missing.
   public @Nullable Long number(String name, long min, long max) {
     String text = query.get(name);

@@ -37,23 +37,19 @@ final class SlowAnswer implements Consumer<RouteResponse> {
   /// The node has begun to work on the answer, which is not ready yet.
   void delayed() {
     if (mayBeginEarly) {
-      Thread.ofVirtual().name("slow-answer").start(this::beginLater);
+      var _ =
+          answer
+              .thenApply(_ -> false)
+              .completeOnTimeout(true, SILENCE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+              .thenAccept(this::beginIfLate);
     }
   }
 
-  private void beginLater() {
-    try {
-      var _ = answer.get(SILENCE_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      if (begun.compareAndSet(false, true)) {
-        // It needs no memory of the budget, so that it is neither refused nor delayed.
-        done.accept(
-            new RouteResponse(200, "application/json", new byte[0], Map.of(), this::write, null));
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new AssertionError("an answer does not fail", e);
+  private void beginIfLate(boolean isLate) {
+    if (isLate && begun.compareAndSet(false, true)) {
+      // It needs no memory of the budget, so that it is neither refused nor delayed.
+      done.accept(
+          new RouteResponse(200, "application/json", new byte[0], Map.of(), this::write, null));
     }
   }
 

@@ -95,7 +95,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
       lines.add(body -> writeResult(reply, body));
       respondWithLines(200);
     } else {
-      response.complete(JsonReply.of(reply));
+      response.complete(single(reply));
     }
   }
 
@@ -116,6 +116,29 @@ final class JsonReplies<A> implements ReplyStream<A> {
     } else if (failure != null) {
       response.complete(JsonErrors.response(status));
     }
+  }
+
+  /// The response to a call with one reply. The text of a long reply is printed into the
+  /// connection, because its copies could fill the heap.
+  private static RouteResponse single(Object reply) {
+    if (JsonMessages.isShort(reply)) {
+      StringBuilder text = new StringBuilder();
+      try {
+        JsonMessages.print(reply, text);
+      } catch (IOException e) {
+        throw new AssertionError("printing fails only for messages that contain an Any", e);
+      }
+      return RouteResponse.json(200, text.toString());
+    }
+    return RouteResponse.inPieces(
+        200,
+        "application/json",
+        0,
+        target -> {
+          Writer body = ResponseBody.textWriter(target);
+          JsonMessages.print(reply, body);
+          body.append('\n').flush();
+        });
   }
 
   /// A long line is printed twice: first for its length, then into the connection.
