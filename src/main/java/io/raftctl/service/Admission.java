@@ -38,7 +38,6 @@ public record Admission(
     @Nullable KeyValueStore store,
     int operationsMax,
     int requestBytesMax) {
-
   /// Checks a command for the state machine, in text or as an encoded [Request].
   void checkCommand(Caller caller, byte[] command) {
     checkSize(caller, command);

@@ -40,7 +40,6 @@ public record CommandService(
     Admission admission,
     @Nullable ExecMachine program,
     LongSupplier random) {
-
   /// An id for the request of a client that has given none.
   public RequestId newId() {
     return new RequestId(random.getAsLong(), 1);

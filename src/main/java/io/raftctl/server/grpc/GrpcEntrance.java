@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// Serves [RpcMethod]s on one port: it makes a [Caller] from the headers of each call, and a status
 /// from each problem.
 public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) {
-
   /// The services of the methods. gRPC answers their other methods with `UNIMPLEMENTED`.
   public List<ServerServiceDefinition> bind(List<RpcMethod<?, ?>> methods, Entrance entrance) {
     Map<String, List<RpcMethod<?, ?>>> services = new LinkedHashMap<>();

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// The routes for operators on the client port (docs/use/http.md).
 public record AdminRoutes(
@@ -89,13 +90,21 @@ public record AdminRoutes(
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
     // A client that waits for its first entry holds no memory meanwhile.
     if (from > served.node().status().commitIndex()) {
-      byte[] newest = logLines(from, wait);
-      if (newest.length <= Budget.SMALL_BYTES) {
-        return new RouteResponse(200, "application/x-ndjson", newest);
+      RouteResponse newest = shortLog(from, wait);
+      if (newest != null) {
+        return newest;
       }
     }
     Blocking.await(caller.memory().awaitRead(LOG_BYTES));
     return new RouteResponse(200, "application/x-ndjson", logLines(from, wait));
+  }
+
+  /// Null if the answer is long.
+  private @Nullable RouteResponse shortLog(long from, Duration wait) throws InterruptedException {
+    byte[] lines = logLines(from, wait);
+    return lines.length > Budget.SMALL_BYTES
+        ? null
+        : new RouteResponse(200, "application/x-ndjson", lines);
   }
 
   private byte[] logLines(long from, Duration wait) throws InterruptedException {

@@ -188,7 +188,6 @@ final class HttpConnection extends ChannelDuplexHandler {
               request,
               PortTls.session(ctx.pipeline()) != null,
               RequestClient.of(ctx.channel(), request.headers()),
-              NO_BYTES,
               action -> ctx.executor().execute(() -> watch(ctx, action)));
     } catch (IllegalArgumentException badEscapes) {
       refuse(ctx, Routes.Refusal.MALFORMED, restFollows);

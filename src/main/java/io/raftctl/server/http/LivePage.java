@@ -19,7 +19,6 @@ import java.util.Map;
 /// @param timeout the time limit of their writes
 public record LivePage(
     String title, boolean faults, boolean processes, Duration timeout, LiveEvents events) {
-
   /// Answers `GET /`.
   public RouteResponse page() {
     String html = ClusterPage.live(title, faults, processes, timeout);

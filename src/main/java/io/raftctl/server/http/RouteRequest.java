@@ -63,11 +63,7 @@ public record RouteRequest(
   /// @param isTls whether the request came over TLS
   /// @throws IllegalArgumentException if the target cannot be decoded
   static RouteRequest of(
-      HttpRequest head,
-      boolean isTls,
-      Credentials client,
-      byte[] body,
-      Consumer<Runnable> onDisconnect) {
+      HttpRequest head, boolean isTls, Credentials client, Consumer<Runnable> onDisconnect) {
     // A client that uses this node as a proxy also sends scheme and host (RFC 9112, 3.2.2).
     String target = head.uri().replaceFirst("(?i)^https?://[^/?]*", "");
     QueryStringDecoder decoder = new QueryStringDecoder(target);
@@ -96,7 +92,7 @@ public record RouteRequest(
         RequestOrigin.of(head.headers(), isTls),
         client,
         headers,
-        body,
+        new byte[0],
         onDisconnect,
         RequestMemory.UNLIMITED);
   }

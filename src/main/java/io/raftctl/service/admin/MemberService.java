@@ -26,7 +26,6 @@ import java.util.function.BiConsumer;
 /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
 public record MemberService(
     ServedNode served, Peers peers, BiConsumer<NodeId, Address> introduced) {
-
   /// The members by the last configuration in this node's log.
   public Members list() {
     Configuration members = served.node().status().members();

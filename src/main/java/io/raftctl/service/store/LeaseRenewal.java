@@ -14,7 +14,6 @@ import java.util.function.Consumer;
 /// Renews leases for clients, and tells their remaining time, while this node leads. Any thread may
 /// call.
 record LeaseRenewal(NodeStore store, LeaseTimes times, Background background) {
-
   /// Renews a lease, so that its whole time to live remains.
   ///
   /// @param done called with the store's content. If the lease is not in it, the lease has ended or

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The store of a running node, for the node's own work. Any thread may call.
 record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
     implements NodeStore {
-
   @Override
   public @Nullable KeySpace keySpace() {
     return local.keySpace();

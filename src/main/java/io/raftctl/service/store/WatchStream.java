@@ -266,7 +266,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       refuse(WatchReply.Reason.DENIED);
     } else if (wanted.keys().isEmpty()) {
       refuse(WatchReply.Reason.EMPTY_RANGE);
-    } else if (wanted.id() != 0 && isUsed(wanted.id())) {
+    } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
       refuse(WatchReply.Reason.DUPLICATE_ID);
     } else {
       // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
@@ -307,14 +307,10 @@ final class WatchStream implements RequestStream<WatchRequest> {
     if (wanted != 0) {
       return wanted;
     }
-    while (isUsed(nextId)) {
+    while (usedIds.containsKey(nextId)) {
       nextId++;
     }
     return nextId++;
-  }
-
-  private boolean isUsed(long id) {
-    return usedIds.containsKey(id);
   }
 
   private void cancel(long id) {

@@ -8,17 +8,18 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.budget.RequestMemory;
 import org.junit.jupiter.api.Test;
 
 class ActDetailsTest {
   private static String details(String target, String body) {
     return ActDetails.of(
         RouteRequest.of(
-            new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, target),
-            true,
-            new Credentials(null, null, true),
-            body.getBytes(UTF_8),
-            _ -> {}));
+                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, target),
+                true,
+                new Credentials(null, null, true),
+                _ -> {})
+            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED));
   }
 
   @Test

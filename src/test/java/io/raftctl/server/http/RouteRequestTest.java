@@ -17,7 +17,6 @@ class RouteRequestTest {
             new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, target),
             true,
             new Credentials(null, null, true),
-            new byte[0],
             _ -> {});
 
     assertThat(request.query())

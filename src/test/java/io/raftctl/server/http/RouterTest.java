@@ -15,6 +15,7 @@ import io.raftctl.server.EchoNode;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.statemachine.token.AccessToken;
 import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.statemachine.token.TokenTable;
@@ -111,8 +112,8 @@ class RouterTest {
   private RouteResponse ask(HttpRequest head, @Nullable String sent, String body) {
     CompletableFuture<RouteResponse> answer = new CompletableFuture<>();
     routes.handle(
-        RouteRequest.of(
-            head, true, new Credentials(null, sent, true), body.getBytes(UTF_8), _ -> {}),
+        RouteRequest.of(head, true, new Credentials(null, sent, true), _ -> {})
+            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED),
         answer::complete);
     return answer.join();
   }
