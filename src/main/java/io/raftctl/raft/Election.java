@@ -90,7 +90,7 @@ final class Election {
       if (state.members().learners().contains(state.id())) {
         contactVoters();
       }
-    } else if (state.config.features().preVote()) {
+    } else if (state.rules.asksFirst(state.config.features())) {
       askForPreVotes();
     } else {
       campaign(false);
@@ -142,7 +142,7 @@ final class Election {
   /// nothing: term and vote stay as they are.
   void onRequestPreVote(Message.RequestPreVote request) {
     boolean leaderless = state.noVoteTicksLeft == 0 && !(state.role instanceof Role.Leader);
-    boolean upToDate = request.last().compareTo(state.log.last()) >= 0;
+    boolean upToDate = state.rules.isUpToDate(request.last(), state.log.last());
     boolean granted = state.remembers() && leaderless && upToDate && request.term() >= state.term;
     state.out.sendNow(
         new Message.PreVoteReply(state.id(), request.from(), state.term, request.term(), granted));
@@ -218,7 +218,7 @@ final class Election {
   /// @param incarnation the candidate's incarnation
   void onRequestVote(Message.RequestVote request, long incarnation) {
     boolean free = state.remembers() && (state.vote == null || state.vote.equals(request.from()));
-    boolean upToDate = request.last().compareTo(state.log.last()) >= 0;
+    boolean upToDate = state.rules.isUpToDate(request.last(), state.log.last());
     if (free && upToDate && state.role instanceof Role.Follower follower) {
       state.vote = request.from();
       follower.ticksLeft = state.electionTicks();

@@ -101,7 +101,7 @@ final class Membership {
     MembershipChange change = request.change();
     Configuration next;
     try {
-      next = change.from(before);
+      next = state.rules.firstStep(change, before);
     } catch (IllegalArgumentException invalid) {
       state.out.refused(request.ticket(), Effects.Reason.INVALID_CHANGE, state.id());
       return;

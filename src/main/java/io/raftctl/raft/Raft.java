@@ -50,7 +50,19 @@ public final class Raft {
       List<Snapshot> held,
       @Nullable Configuration base,
       RandomGenerator random) {
-    state = new RaftState(config, hardState, source, held, base, random);
+    this(config, hardState, source, held, base, random, Rules.ALL);
+  }
+
+  /// The same for the simulator, whose nodes may lack a rule.
+  public Raft(
+      RaftConfig config,
+      HardState hardState,
+      EntrySource source,
+      List<Snapshot> held,
+      @Nullable Configuration base,
+      RandomGenerator random,
+      Rules rules) {
+    state = new RaftState(config, hardState, source, held, base, random, rules);
     election = new Election(state);
     snapshots = new SnapshotTransfer(state, election);
     transfers = new LeadershipTransfer(state);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of one node. The handlers of the core share it, and change it only within a turn.
 final class RaftState {
   final RaftConfig config;
+  final Rules rules;
   final RandomGenerator random;
   final RaftLog log;
   final DurableIndex durable;
@@ -95,8 +96,10 @@ final class RaftState {
       EntrySource source,
       List<Snapshot> snapshots,
       @Nullable Configuration base,
-      RandomGenerator random) {
+      RandomGenerator random,
+      Rules rules) {
     this.config = config;
+    this.rules = rules;
     this.random = random;
     this.distances = new Distances(config.electionTicksMin());
     this.log = new RaftLog(source, config.limits().cacheBytesMax());

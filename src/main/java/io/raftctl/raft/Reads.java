@@ -148,7 +148,7 @@ final class Reads {
   }
 
   private void answer(Role.Leader leader) {
-    long answered = state.members().reached(leader::answeredRound);
+    long answered = state.rules.confirmedRound(state.members(), leader::answeredRound);
     while (!leader.roundStarts.isEmpty() && leader.roundStarts.getFirst().round() <= answered) {
       leader.confirmed = leader.roundStarts.removeFirst();
     }

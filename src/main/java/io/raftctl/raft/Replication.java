@@ -110,7 +110,7 @@ final class Replication {
   void onAppendEntries(Message.AppendEntries request) {
     Role.Follower follower = election.onLeaderMessage(request.from());
     EntryId previous = request.previous();
-    if (!state.log.contains(previous)) {
+    if (!state.rules.continues(state.log, request)) {
       assert previous.index() > state.commitIndex : "the leader lacks our committed " + previous;
       EntryId hint = state.log.lastPossibleMatch(previous);
       state.out.sendNow(
@@ -119,7 +119,7 @@ final class Replication {
     }
 
     repair.repairEntries(request.entries(), request.from());
-    List<Entry> fresh = state.log.withoutMatchingPrefix(request.entries());
+    List<Entry> fresh = state.rules.toWrite(state.log, request);
     List<Entry> fitting = state.fitting(allowed(fresh, request.commitIndex()));
     if (!fitting.isEmpty()) {
       long first = fitting.getFirst().index();
@@ -192,12 +192,10 @@ final class Replication {
     }
   }
 
-  /// Commits the entries that a quorum has synced, if the last of them is of this term. An older
-  /// entry is committed only together with a newer one of this term; otherwise a later leader could
-  /// replace it (Figure 8, §5.4.2).
+  /// Commits the entries that a quorum has synced, if the last of them is of this term (§5.4.2).
   private void advanceCommit(Role.Leader leader) {
-    long index = state.members().reached(node -> synced(leader, node));
-    if (index > state.commitIndex && state.log.termAt(index) == state.term) {
+    long index = state.rules.replicatedIndex(state.members(), node -> synced(leader, node));
+    if (index > state.commitIndex && state.rules.mayCommit(state.log.idAt(index), state.term)) {
       state.commitTo(index);
     }
   }

@@ -19,9 +19,10 @@
 /// 1. [io.raftctl.raft.Message] and [io.raftctl.raft.Entry]: what nodes send and store.
 /// 2. [io.raftctl.raft.Input] and [io.raftctl.raft.Effects]: the interface of the core.
 /// 3. [io.raftctl.raft.Raft]: one turn, and the rule about terms (§5.1) that precedes all others.
-/// 4. `Election` (§5.2, §5.4.1; thesis §4.2.3, §9.6), `Replication` (§5.3, §5.4.2), `Reads` (§8,
-///    thesis §6.4), `SnapshotTransfer` (§7), `LeadershipTransfer` (thesis §3.10), and `Membership`
-///    (§6; thesis §4) with the package `members`.
+/// 4. [io.raftctl.raft.Rules]: the decisions on which safety rests. Their users are `Election`
+///    (§5.2, §5.4.1; thesis §4.2.3, §9.6), `Replication` (§5.3, §5.4.2), `Reads` (§8, thesis §6.4),
+///    and `Membership` (§6; thesis §4) with the package `members`. Then `SnapshotTransfer` (§7) and
+///    `LeadershipTransfer` (thesis §3.10).
 /// 5. Failures of disks: `Repair` with the package `repair` (FAST'18) for lost entries,
 ///    `ReportedTerms` for a lost term and vote, [io.raftctl.raft.DiskSpace] for a full disk.
 /// 6. `Role` and the packages `log` and `progress`: the state behind all of these.
