@@ -24,6 +24,7 @@ final class PromptCommandLine implements CommandLine {
           "node",
           "etcd",
           "scenario",
+          "learn",
           "torture",
           "wait", // The prompt has its own `wait`.
           "help",

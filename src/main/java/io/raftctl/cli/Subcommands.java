@@ -8,6 +8,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.etcd.EtcdCommand;
 import io.raftctl.cli.explain.ExplainCommand;
+import io.raftctl.cli.learn.LearnCommand;
 import io.raftctl.cli.local.LocalClusterCommand;
 import io.raftctl.cli.local.WithClusterCommand;
 import io.raftctl.cli.log.LogCommand;
@@ -49,6 +50,7 @@ final class Subcommands {
 
   static final List<Group> GROUPS =
       List.of(
+          new Group("Learn Raft", List.of("learn")),
           new Group("Run a cluster", List.of("local-cluster", "with-cluster", "node", "etcd")),
           new Group(
               "Use a cluster",
@@ -111,6 +113,7 @@ final class Subcommands {
           case "check" -> new CheckCommand();
           case "scenario" ->
               new ScenarioCommand((report, words) -> new Raftctl(report.console()).run(words));
+          case "learn" -> new LearnCommand();
           case "help" -> new HelpCommand();
           case "version" -> new VersionCommand();
           case "completion" -> new CompletionCommand();

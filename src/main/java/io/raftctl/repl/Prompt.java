@@ -51,9 +51,11 @@ public final class Prompt {
 
   /// Returns when the user ends the session.
   public void run() throws IOException {
-    JLINE.setLevel(Level.OFF);
     try (Terminal terminal = terminal()) {
       LineReaderImpl reader = reader(terminal);
+      if (makePrivate(historyFile)) {
+        reader.setVariable(LineReader.HISTORY_FILE, historyFile);
+      }
       TypedLines lines = new TypedLines(reader);
       Thread commandThread = Thread.currentThread();
       terminal.handle(
@@ -122,7 +124,7 @@ public final class Prompt {
     }
   }
 
-  private LineReaderImpl reader(Terminal terminal) {
+  static LineReaderImpl reader(Terminal terminal) {
     // `CommandWords` splits the line. This parser only finds the word under the cursor.
     DefaultParser parser = new DefaultParser();
     parser.setEofOnUnclosedQuote(false);
@@ -137,15 +139,13 @@ public final class Prompt {
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .option(LineReader.Option.HISTORY_TIMESTAMPED, false)
             .build();
-    if (makePrivate(historyFile)) {
-      reader.setVariable(LineReader.HISTORY_FILE, historyFile);
-    }
     return (LineReaderImpl) reader;
   }
 
   /// A JLine terminal that uses the system's own calls. It unpacks no native libraries, and accepts
   /// terminals with few features.
-  private static Terminal terminal() throws IOException {
+  static Terminal terminal() throws IOException {
+    JLINE.setLevel(Level.OFF);
     return TerminalBuilder.builder()
         .name("raftctl")
         .system(true)

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// command line.
 record ClientVerbs(ScenarioCluster cluster) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final String STILL = "it may still take effect";
   private static final int NEGATIVE = 1;
 
   /// A line whose options are parsed like those of a command line.
@@ -148,7 +149,7 @@ record ClientVerbs(ScenarioCluster cluster) {
       case Answer.Denied(String reason, String hint) -> throw ClusterException.denied(reason, hint);
       case Answer.Indeterminate(String reason) ->
           throw ClusterException.indeterminate(
-              "the outcome is unknown: " + reason, "it may still take effect");
+              "the outcome is unknown: " + reason, reason.endsWith(STILL) ? "" : STILL);
     }
   }
 
@@ -227,7 +228,8 @@ record ClientVerbs(ScenarioCluster cluster) {
       List<NodeId> leaving =
           ScenarioCluster.nodeIds(cluster.select(words.subList(1, words.size())));
       requireSuccess(cluster.world().remove(leaving, asked, request.micros));
-      asked = null; // The leader knows the new members.
+      boolean leads = asked != null && cluster.state(asked.value()).role().equals("leader");
+      asked = leads ? asked : null; // The leader knows the new members.
     }
     Configuration members = cluster.world().members(asked == null ? cluster.node("leader") : asked);
     for (NodeId id : members.members()) {

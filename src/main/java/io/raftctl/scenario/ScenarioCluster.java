@@ -12,7 +12,9 @@ import io.raftctl.script.Times;
 import io.raftctl.script.Verb;
 import io.raftctl.simulation.ScriptedWorld;
 import io.raftctl.simulation.config.WorldConfig;
+import io.raftctl.simulation.fault.Harm;
 import io.raftctl.simulation.fault.LinkCut;
+import io.raftctl.simulation.fault.Rule;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Action;
@@ -53,6 +55,12 @@ public final class ScenarioCluster implements Cluster {
     this.worlds = worlds;
   }
 
+  /// A cluster whose nodes lack a rule.
+  public static ScenarioCluster without(Rule rule, RunObservers observers) {
+    return new ScenarioCluster(
+        observers, (seed, config, watching) -> ScriptedWorld.without(rule, seed, config, watching));
+  }
+
   /// Takes a line without a command. A comment explains the command after it, so its event comes
   /// right before those of the command.
   public synchronized void comment(String line) {
@@ -77,6 +85,25 @@ public final class ScenarioCluster implements Cluster {
     return world;
   }
 
+  /// Whether a line has needed the nodes, so that the settings are over.
+  public synchronized boolean hasStarted() {
+    return world != null;
+  }
+
+  public synchronized long nowMicros() {
+    return world == null ? 0 : world.nowMicros();
+  }
+
+  /// Whether a node has taken a step that the missing rule forbids.
+  public synchronized boolean hasDeviated() {
+    return world != null && world.hasDeviated();
+  }
+
+  /// The first harm that the missing rule has done, or null.
+  public synchronized @Nullable Harm harm() {
+    return world == null ? null : world.harm();
+  }
+
   @Override
   public String name() {
     return "simulated";
@@ -84,7 +111,11 @@ public final class ScenarioCluster implements Cluster {
 
   @Override
   public List<Verb> verbs() {
-    return Stream.of(setup.verbs(), new ClientVerbs(this).all(), new FaultVerbs(this).all())
+    return Stream.of(
+            setup.verbs(),
+            new ClientVerbs(this).all(),
+            new StudentVerbs(this).all(),
+            new FaultVerbs(this, setup).all())
         .flatMap(List::stream)
         .toList();
   }
@@ -104,6 +135,10 @@ public final class ScenarioCluster implements Cluster {
       return line.run();
     } catch (RuntimeException | AssertionError e) {
       broken = true;
+      if (hasDeviated()) {
+        throw ClusterException.negative(
+            "the run ends here, because a node has noticed the damage and halts", "");
+      }
       throw ClusterException.negative(
           (e instanceof Violation ? "the nodes violated an invariant: " : "a node failed: ")
               + Violation.text(e),
@@ -193,7 +228,7 @@ public final class ScenarioCluster implements Cluster {
 
   @Override
   public void partition(List<List<String>> sides) {
-    heal();
+    world().perform(new Action.Heal());
     for (int side = 1; side < sides.size(); side++) {
       cut(sides.subList(0, side).stream().flatMap(List::stream).toList(), sides.get(side), true);
     }
@@ -207,6 +242,7 @@ public final class ScenarioCluster implements Cluster {
   @Override
   public void heal() {
     world().perform(new Action.Heal());
+    world().nodes().forEach(node -> world().delay(node, 0));
   }
 
   @Override

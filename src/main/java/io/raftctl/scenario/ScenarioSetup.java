@@ -44,7 +44,7 @@ final class ScenarioSetup {
     return WorldText.world(values);
   }
 
-  private void set(Line line) throws ClusterException {
+  void set(Line line) throws ClusterException {
     String word = line.verb();
     if (closed) {
       throw ClusterException.usage(

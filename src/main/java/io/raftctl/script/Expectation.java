@@ -7,7 +7,7 @@ import java.util.List;
 /// leader 3`.
 ///
 /// Several blanks count as one, so that columns may have any width.
-sealed interface Expectation {
+public sealed interface Expectation {
   /// The line ends with this exit code. Without such an expectation it must end with 0.
   record Exit(int code) implements Expectation {}
 

@@ -1,13 +1,58 @@
 package io.raftctl.simulation;
 
+import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.Message;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import io.raftctl.raft.Rules;
+import io.raftctl.simulation.fault.Harm;
+import io.raftctl.simulation.fault.Rule;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.LogStore;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// An artificial bug in a node. Tests check that the simulator finds it.
+/// An artificial bug in the nodes: a [MissingRule], or a bug that a test expects the simulator to
+/// find.
 interface InjectedBug {
   InjectedBug NONE = new InjectedBug() {};
+
+  /// The bug of nodes that lack a rule.
+  ///
+  /// @param listener gets the first harm of each world
+  static InjectedBug without(Rule rule, Consumer<Harm> listener) {
+    return new InjectedBug() {
+      @Override
+      public InjectedBug in(World world) {
+        return new MissingRule(rule, world, new HarmWatch(rule, world, listener));
+      }
+    };
+  }
+
+  /// This bug in a new world. A bug that has a state returns a new object.
+  default InjectedBug in(World world) {
+    return this;
+  }
+
+  /// The checks that replace those of Raft's properties; null if these hold.
+  default @Nullable HarmWatch harms() {
+    return null;
+  }
+
+  default Rules rules(NodeId node) {
+    return Rules.ALL;
+  }
+
+  /// The term and the vote with which a node starts.
+  default HardState recovered(HardState stored) {
+    return stored;
+  }
+
+  /// Whether a message leaves its node.
+  default boolean sends(Message message) {
+    return true;
+  }
 
   default LogStore store(LogStore store) {
     return store;
@@ -29,8 +74,8 @@ interface InjectedBug {
 
   /// A command as the node writes it to its log.
   ///
-  /// @param commitIndex the commit index of the node
-  default SessionCommand proposed(SessionCommand command, long commitIndex) {
+  /// @param raft the core of the node
+  default SessionCommand proposed(SessionCommand command, Raft raft) {
     return command;
   }
 }

@@ -15,11 +15,13 @@ import io.raftctl.node.time.LeaseClock;
 import io.raftctl.node.time.PeerDistances;
 import io.raftctl.node.time.Ticks;
 import io.raftctl.raft.EntryId;
+import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
+import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.simulation.SimulatedNetwork.Packet;
@@ -136,8 +138,10 @@ final class NodeRun implements AutoCloseable {
     machine.replyRule((at, run) -> passed(observed, at, run.get()));
     NodeStorage.Recovered applied = storage.recover(machine);
     world.safety().recovered(id, applied.last(), saved);
+    HardState hardState = world.injectedBug().recovered(store.hardState());
+    Rules rules = world.injectedBug().rules(id);
     Raft raft =
-        new Raft(config, store.hardState(), store, storage.held(), applied.members(), ofCore);
+        new Raft(config, hardState, store, storage.held(), applied.members(), ofCore, rules);
     Applier applier =
         world.config().core().appliesAsync()
             ? asyncApplier(machine, applied, observed)

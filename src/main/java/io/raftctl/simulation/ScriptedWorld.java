@@ -16,12 +16,15 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.simulation.config.WorldConfig;
 import io.raftctl.simulation.disk.EntryRot;
+import io.raftctl.simulation.fault.Harm;
+import io.raftctl.simulation.fault.Rule;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Action;
 import io.raftctl.simulation.script.Script;
 import io.raftctl.simulation.time.RandomSources;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.log.Inspection;
+import io.raftctl.store.CommandText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +33,8 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated world for scripts and scenarios: production nodes with simulated disks, network and
@@ -63,6 +68,7 @@ public final class ScriptedWorld {
   public record Line(EntryId id, Entry.Kind kind, @Nullable String command, boolean damaged) {}
 
   private static final long UNTIL_RESUMED = Long.MAX_VALUE;
+  private static final long TURN_MICROS_MAX = 1_000;
   private static final long CALM_SYNC_MICROS = 2_000;
 
   private final long seed;
@@ -79,6 +85,25 @@ public final class ScriptedWorld {
   public ScriptedWorld(long seed, WorldConfig config, RunObservers observers) {
     this(seed, config, observers, InjectedBug.NONE);
     begin();
+  }
+
+  /// The same with nodes that lack a rule. The run goes on after its [#harm].
+  public static ScriptedWorld without(
+      Rule rule, long seed, WorldConfig config, RunObservers observers) {
+    ScriptedWorld world =
+        new ScriptedWorld(seed, config, observers, InjectedBug.without(rule, _ -> {}));
+    world.begin();
+    return world;
+  }
+
+  /// The first harm that the missing rule has done; null if there is none so far.
+  public @Nullable Harm harm() {
+    return cluster.injectedBug().harms() instanceof HarmWatch harms ? harms.harm() : null;
+  }
+
+  /// Whether a node has taken a step that the missing rule forbids.
+  public boolean hasDeviated() {
+    return cluster.injectedBug().harms() instanceof HarmWatch harms && harms.hasDeviated();
   }
 
   ScriptedWorld(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
@@ -234,6 +259,50 @@ public final class ScriptedWorld {
         raft.damage().any() ? raft.damage().text() : "");
   }
 
+  public NodePicture picture(NodeId id) {
+    return new NodePicture(cluster.node(id), cluster.safety());
+  }
+
+  /// The directions that are cut, each as `FROM>TO`.
+  public SortedSet<String> cutLinks() {
+    return cluster.network().cutLinks();
+  }
+
+  /// Delays the messages that a node sends from now on.
+  public void delay(NodeId sender, long micros) {
+    cluster.network().delay(sender, micros);
+  }
+
+  /// Ends the election timeouts of running nodes, and lets time pass until they have noticed it.
+  public void timeOut(List<NodeId> nodes, long microsMax) {
+    List<NodeSummary> before = nodes.stream().map(this::state).toList();
+    long jump = 10 * cluster.config().core().electionMicros();
+    nodes.forEach(node -> perform(new Action.Jump(node, jump)));
+    Predicate<NodeSummary> waits =
+        it -> it.term() == state(it.id()).term() && it.role().equals(state(it.id()).role());
+    passUntil(() -> before.stream().noneMatch(waits), microsMax);
+  }
+
+  /// Sends a request to a node once, and lets time pass until the node has taken it.
+  public void send(NodeId to, List<String> words, Consumer<Answer> answered) {
+    String command = CommandText.join(words);
+    long call = cluster.history().nextNumber();
+    cluster.events().asks(nowMicros(), to, call, command);
+    Consumer<Answer> done =
+        answer -> {
+          cluster.events().answered(nowMicros(), call, answer);
+          answered.accept(answer);
+        };
+    SimulatedNode node = cluster.node(to);
+    if (words.getFirst().equals("get")) {
+      node.read(command.getBytes(UTF_8), Consistency.LINEARIZABLE, done);
+    } else {
+      SimulatedSession session = workload.newSession(known(to), false);
+      node.submit(session.header(session.next()), command.getBytes(UTF_8), done);
+    }
+    passUntil(() -> node.run() == null || node.run().inbox.isEmpty(), TURN_MICROS_MAX);
+  }
+
   /// The members as the node knows them.
   public Configuration members(NodeId id) {
     return cluster.node(id).members();
@@ -340,18 +409,21 @@ public final class ScriptedWorld {
   ///
   /// @param at the node that is asked first; null for the leader
   public Answer submit(String command, @Nullable NodeId at, long micros) {
-    SimulatedSession session = workload.newSession(known(), false);
+    SimulatedSession session = workload.newSession(known(at), false);
     var once = new SessionCommand.Once(session.header(session.next()), command.getBytes(UTF_8));
     long floor = workload.answeredIndex();
     Answer last =
         client.ask(command, at, micros, true, (node, answer) -> node.submit(once, answer));
-    workload.onScriptedWrite(once.id(), floor, last);
+    if (!hasDeviated()) {
+      workload.onScriptedWrite(once.id(), floor, last);
+    }
     return last;
   }
 
-  /// A commit index that a client may know.
-  private long known() {
-    return leading().map(node -> state(node.id()).commitIndex()).orElse(0L);
+  /// A commit index that a client may know: that of the node that it asks, if this node leads.
+  private long known(@Nullable NodeId asked) {
+    boolean leads = asked != null && state(asked).role().equals("leader");
+    return (leads ? Optional.of(asked) : leader()).map(id -> state(id).commitIndex()).orElse(0L);
   }
 
   /// Reads as a client.
@@ -363,7 +435,7 @@ public final class ScriptedWorld {
     Answer last =
         client.ask(
             command, at, micros, false, (node, answer) -> node.read(query, consistency, answer));
-    if (last instanceof Answer.Done done) {
+    if (last instanceof Answer.Done done && !hasDeviated()) {
       workload.onScriptedRead(command, floor, done);
     }
     return last;

@@ -52,9 +52,10 @@ final class ServedRun implements Node {
 
   @Override
   public void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done) {
-    SessionCommand proposed =
-        machine.world().injectedBug().proposed(command, run.loop.raft().commitIndex());
-    run.arrive(run.pending.propose(proposed, ticks(timeout), run.watched(done)));
+    SessionCommand proposed = machine.world().injectedBug().proposed(command, run.loop.raft());
+    HarmWatch harms = machine.world().injectedBug().harms();
+    Consumer<? super Answer> client = harms == null ? done : harms.ofWrite(command.id(), done);
+    run.arrive(run.pending.propose(proposed, ticks(timeout), run.watched(client)));
   }
 
   @Override
@@ -65,7 +66,12 @@ final class ServedRun implements Node {
       Runnable delayed,
       Consumer<? super Answer> done) {
     Consistency consistency = machine.world().injectedBug().consistency(wanted);
-    run.arrive(run.pending.read(command, consistency, ticks(timeout), run.watched(done)));
+    HarmWatch harms = machine.world().injectedBug().harms();
+    Consumer<? super Answer> client =
+        harms == null || wanted == Consistency.STALE
+            ? done
+            : harms.ofRead(machine.id(), command, done);
+    run.arrive(run.pending.read(command, consistency, ticks(timeout), run.watched(client)));
   }
 
   @Override

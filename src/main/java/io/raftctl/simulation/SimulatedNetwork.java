@@ -73,6 +73,10 @@ public final class SimulatedNetwork {
   private final SortedMap<NodeId, SortedMap<NodeId, LinkState>> links = new TreeMap<>();
 
   private final SortedSet<NodeId> bulkLostTo = new TreeSet<>();
+
+  /// The additional delay of each sender's messages.
+  private final SortedMap<NodeId, Long> delays = new TreeMap<>();
+
   private long lost;
 
   public SimulatedNetwork(
@@ -129,6 +133,11 @@ public final class SimulatedNetwork {
     links.values().forEach(ends -> ends.values().forEach(link -> link.cut = false));
   }
 
+  /// Delays the messages that a node sends from now on. Those on their way keep their time.
+  void delay(NodeId sender, long micros) {
+    delays.put(sender, micros);
+  }
+
   /// Loses all large messages to the node from now on.
   public void loseBulkTo(NodeId node) {
     bulkLostTo.add(node);
@@ -169,7 +178,7 @@ public final class SimulatedNetwork {
   }
 
   private long delay(LinkState link, Message message) {
-    long micros = delay(link);
+    long micros = delay(link) + delays.getOrDefault(message.from(), 0L);
     long now = schedule.nowMicros();
     return config.reorders() ? micros : link.arrival(message.isBulk(), now + micros) - now;
   }

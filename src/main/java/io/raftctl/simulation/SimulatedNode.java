@@ -97,7 +97,9 @@ final class SimulatedNode {
     this.disk = world.config().disks().empty(id, random);
     this.trouble = new DiskTrouble(id, world, disk);
     long drawn = NodeIncarnation.draw(random);
-    this.incarnation = world.injectedBug().incarnation(drawn);
+    boolean keepsBooks = world.config().core().keepsBooks();
+    this.incarnation =
+        keepsBooks ? world.injectedBug().incarnation(drawn) : NodeIncarnation.UNKNOWN;
     // One voter in eight starts with an old release. No random number is drawn for this choice. A
     // joining node is never old, because an old release might not be able to read the log.
     boolean isOld = drawn % 8 == 0 && world.voters().contains(id);
@@ -124,7 +126,7 @@ final class SimulatedNode {
   }
 
   int formats() {
-    return formats;
+    return world.config().core().keepsBooks() ? formats : FormatVersion.FIRST;
   }
 
   World world() {

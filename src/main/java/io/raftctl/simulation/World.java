@@ -56,13 +56,13 @@ final class World {
   World(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
     this.config = config;
     this.observers = observers;
-    this.injectedBug = injectedBug;
+    this.injectedBug = injectedBug.in(this);
     trace = new Trace(schedule, observers.trace());
     syncMicrosMax = config.disks().syncMicrosMax();
     for (int node = 1; node <= config.nodes() + config.spares(); node++) {
       ids.add(new NodeId(Integer.toString(node)));
     }
-    safety = new Safety(ids);
+    safety = new Safety(ids, this.injectedBug.harms() == null);
     states = new ClusterStates(ids, observers.coverage());
     for (NodeId id : ids) {
       nodes.put(id, new SimulatedNode(id, this, RandomSources.of(seed, "node " + id)));
@@ -232,6 +232,9 @@ final class World {
     } else {
       states.seen(node, loop.raft());
       observers.events().turned(nowMicros(), node);
+      if (injectedBug.harms() instanceof HarmWatch harms) {
+        harms.turned(loop.raft());
+      }
     }
   }
 
@@ -251,6 +254,9 @@ final class World {
   /// Sends a message over the network.
   void send(Packet packet) {
     Message message = injectedBug.sent(packet.message());
+    if (!injectedBug.sends(message)) {
+      return;
+    }
     safety.sent(message);
     trace.mix(message.hashCode());
     trace.keep(message.from().value(), new MessageText(Way.SENDS, message));

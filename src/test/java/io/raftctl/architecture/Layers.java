@@ -44,9 +44,10 @@ final class Layers {
     DIRECT.put("script", List.of("cluster", "store"));
     DIRECT.put("repl", List.of("script"));
     DIRECT.put("scenario", List.of("script", "simulation"));
+    DIRECT.put("learn", List.of("scenario"));
     DIRECT.put("torture", List.of("cluster", "client.store", "linearizability"));
     // Only the main class, which is outside of all layers, imports the command line.
-    DIRECT.put("cli", List.of("server", "repl", "scenario", "benchmark", "torture", "page"));
+    DIRECT.put("cli", List.of("server", "repl", "learn", "benchmark", "torture", "page"));
   }
 
   private Layers() {}

@@ -2,6 +2,7 @@ package io.raftctl.simulation;
 
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.Message;
+import io.raftctl.raft.Raft;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
@@ -111,9 +112,9 @@ final class Bugs {
   static InjectedBug onCommands(BiFunction<SessionCommand.Once, Long, SessionCommand> change) {
     return new InjectedBug() {
       @Override
-      public SessionCommand proposed(SessionCommand command, long commitIndex) {
+      public SessionCommand proposed(SessionCommand command, Raft raft) {
         return command instanceof SessionCommand.Once once
-            ? change.apply(once, commitIndex)
+            ? change.apply(once, raft.commitIndex())
             : command;
       }
     };

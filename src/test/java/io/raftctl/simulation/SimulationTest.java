@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.raft.Message;
+import io.raftctl.raft.Raft;
 import io.raftctl.simulation.config.FaultConfig;
 import io.raftctl.simulation.config.RandomWorlds;
 import io.raftctl.simulation.config.WorldConfig;
@@ -238,7 +239,7 @@ class SimulationTest {
       InjectedBug forgetful =
           new InjectedBug() {
             @Override
-            public SessionCommand proposed(SessionCommand command, long commitIndex) {
+            public SessionCommand proposed(SessionCommand command, Raft raft) {
               return command instanceof SessionCommand.Cancel(RequestId id, long since)
                   ? new SessionCommand.Cancel(new RequestId(id.session(), 1_000_000), since)
                   : command;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.FileErrors;
+import io.raftctl.events.Event;
 import io.raftctl.events.RepetitionFilter;
 import io.raftctl.page.ClusterPage;
 import io.raftctl.simulation.observers.RunEvents;
@@ -14,6 +15,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -72,6 +74,11 @@ public final class PageFile {
   /// The observer that collects the events of the run. Without a page it does nothing.
   public static RunEvents events(@Nullable PageFile page) {
     return new RunEvents(page == null ? null : new RepetitionFilter(page.page));
+  }
+
+  /// Takes the events of a run that has ended.
+  public Consumer<Event> listener() {
+    return page;
   }
 
   /// Whether the run has begun.

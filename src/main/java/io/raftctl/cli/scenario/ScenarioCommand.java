@@ -2,6 +2,7 @@ package io.raftctl.cli.scenario;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.command.Subcommand;
@@ -9,11 +10,16 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.Table;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.learn.Course;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.LessonReader;
 import io.raftctl.scenario.BuiltInScenarios;
 import io.raftctl.scenario.BuiltInScenarios.Story;
+import io.raftctl.simulation.fault.Rule;
 import io.raftctl.simulation.observers.RunEvents;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.ByteArrayInputStream;
@@ -21,9 +27,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -33,6 +39,10 @@ public final class ScenarioCommand extends Subcommand {
   private final BiFunction<Report, List<String>, ExitCode> commandLine;
   private final OptionSpec processes =
       syntax.flag("--processes", "Run the script on node processes, not on simulated nodes.");
+  private final OptionSpec story =
+      syntax.flag("--story", "Also print the comments and commands (default on a terminal).");
+  private final OptionSpec without =
+      StoryOptions.without(syntax, "Take a rule of Raft away from the nodes; see 'ls'.");
   private final OptionSpec trace =
       syntax.file("--trace", "FILE", "Write each event of the simulated cluster to a file.");
   private final OptionSpec page = PageFile.option(syntax);
@@ -62,6 +72,7 @@ public final class ScenarioCommand extends Subcommand {
       raftctl scenario ls
       raftctl scenario ls --pages stories
       raftctl scenario run figure-8
+      raftctl scenario run figure-8 --without own-term-commit
       raftctl scenario run stale-leader --page stale-leader.html
       raftctl scenario show stale-leader > mine.raft; raftctl scenario run mine.raft
       raftctl scenario run members-and-partition --processes
@@ -73,7 +84,7 @@ public final class ScenarioCommand extends Subcommand {
     String wanted = action.getValue();
     String name = script.getValue();
     if (!wanted.equals("run")) {
-      Options.refuse(action, "use it with 'scenario run'", processes, trace, page);
+      Options.refuse(action, "use it with 'scenario run'", processes, story, without, trace, page);
     }
     if (!wanted.equals("ls")) {
       Options.refuse(action, "use it with 'scenario ls'", pages);
@@ -97,7 +108,7 @@ public final class ScenarioCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private static ExitCode list(Report report) throws IOException {
+  private static ExitCode list(Report report) throws ClusterException, IOException {
     for (Story story : BuiltInScenarios.all()) {
       report.print(
           "%-24s%s%s"
@@ -106,45 +117,54 @@ public final class ScenarioCommand extends Subcommand {
               .and("title", story.title())
               .and("processes", story.processes()));
     }
+    if (!report.json()) { // Scripts expect a scenario in each object.
+      Table rules = new Table("RULE FOR --without", "PAPER", "SCENARIO", "THE RULE");
+      for (String name : Course.NAMES) {
+        Rule rule = Objects.requireNonNull(Course.lesson(name).rule());
+        rules.row(rule.word(), rule.section(), name, rule.text());
+      }
+      report.line("\n" + rules);
+    }
     return ExitCode.DONE;
   }
 
   /// The text of standard input, of a file, or of the built-in script of that name.
   private static String find(String name, Console console) throws ClusterException, IOException {
-    try {
-      return name.equals("-")
-          ? TextInput.read(console.in())
-          : TextInput.read(console.directory().resolve(name));
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
-    } catch (NoSuchFileException e) {
-      Story story = BuiltInScenarios.named(name);
-      if (story == null) {
-        throw ClusterException.usage(
-            "there is no file and no scenario '" + name + "'",
-            "'raftctl scenario ls' lists those that come with raftctl");
+    if (name.equals("-")) {
+      try {
+        return TextInput.read(console.in());
+      } catch (CharacterCodingException e) {
+        throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
       }
-      return story.text();
-    } catch (IOException e) {
-      throw new IOException(
-          "cannot read " + name + ": " + FileErrors.reason(e) + "; name a readable file", e);
     }
+    String text = ScenarioFiles.read(name, console);
+    if (text == null) {
+      text = BuiltInScenarios.named(name) instanceof Story own ? own.text() : Course.text(name);
+    }
+    if (text == null) {
+      throw ClusterException.usage(
+          "there is no file and no scenario '" + name + "'",
+          "'raftctl scenario ls' lists those that come with raftctl");
+    }
+    return text;
   }
 
   private ExitCode play(String name, String text, Report report)
       throws ClusterException, IOException {
+    Lesson lesson = LessonReader.read(source(name), text);
     if (Options.isSet(processes)) {
-      for (OptionSpec simulated : List.of(trace, page)) {
-        if (simulated.getValue() != null) {
+      for (OptionSpec simulated : List.of(without, story, trace, page)) {
+        if (!simulated.originalStringValues().isEmpty()
+            || (simulated == story && Options.isSet(story))) {
           return report.misused(
               simulated.longestName() + " needs a simulated cluster", "leave out --processes");
         }
       }
-      return BuiltInScenarios.simulatedOnly(text)
+      return BuiltInScenarios.simulatedOnly(text) || text.equals(Course.text(name))
           ? report.misused(
               "'" + name + "' runs on simulated nodes only",
               "leave out --processes; 'raftctl scenario ls' marks scripts that run on processes")
-          : playOnProcesses(source(name), text, report);
+          : playOnProcesses(source(name), lesson.script(), report);
     }
     Path directory = report.console().directory();
     Options.requireDifferentFiles(directory, trace, page);
@@ -156,8 +176,15 @@ public final class ScenarioCommand extends Subcommand {
       }
     }
     PageFile recorded = PageFile.of(directory, page);
+    boolean isRead = report.console().isTerminal();
+    if (without.getValue() != null || Options.isSet(story) || (isRead && !report.json())) {
+      Path traced = trace.getValue() instanceof String file ? directory.resolve(file) : null;
+      return new StoryOptions(traced, recorded)
+          .tell(report, lesson, without.getValue(), new JsonObject());
+    }
     ExitCode code =
-        simulate(new SimulatedScript(source(name), text), report, PageFile.events(recorded));
+        simulate(
+            new SimulatedScript(source(name), lesson.script()), report, PageFile.events(recorded));
     if (recorded != null && (code == ExitCode.DONE || recorded.hasEvents())) {
       String file = String.valueOf(Path.of(source(name)).getFileName());
       try {

@@ -27,16 +27,24 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   /// @throws IOException if the file cannot be written
   static ShrunkScenario write(Path directory, SimulationFailure failure, Shrunk shrunk)
       throws IOException {
-    String base = "seed-" + failure.report().seed();
+    String name = freeName(directory, "seed-" + failure.report().seed());
+    ShrunkScenario scenario = new ShrunkScenario(name, failure.script(), shrunk);
+    write(directory, name, scenario.lines(failure));
+    return scenario;
+  }
+
+  /// A name for a scenario that no file in the directory has.
+  static String freeName(Path directory, String base) {
     String name = base + ".raft";
     for (int number = 2; Files.exists(directory.resolve(name)) && number < NAMES_MAX; number++) {
       name = base + "-" + number + ".raft";
     }
-    ShrunkScenario scenario = new ShrunkScenario(name, failure.script(), shrunk);
+    return name;
+  }
+
+  static void write(Path directory, String name, List<String> lines) throws IOException {
     try {
-      Files.write(
-          directory.resolve(name), scenario.lines(failure), UTF_8, StandardOpenOption.CREATE_NEW);
-      return scenario;
+      Files.write(directory.resolve(name), lines, UTF_8, StandardOpenOption.CREATE_NEW);
     } catch (IOException e) {
       throw new IOException(
           "cannot write the shrunk scenario %s: %s; run it in another directory"

@@ -4,6 +4,7 @@ import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.scenario.StoryOptions;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
@@ -12,6 +13,7 @@ import io.raftctl.simulation.Simulation;
 import io.raftctl.simulation.SimulationFailure;
 import io.raftctl.simulation.coverage.Coverage;
 import io.raftctl.simulation.fault.NamedFault;
+import io.raftctl.simulation.fault.Rule;
 import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Script;
@@ -66,6 +68,8 @@ public final class SimulateCommand extends Subcommand {
           text -> new RunOptions(0, RunOptions.faults(text)));
   private final OptionSpec shrink =
       syntax.flag("--shrink", "Reduce a failed run to a short scenario.");
+  private final OptionSpec without =
+      StoryOptions.without(syntax, "Take a rule of Raft away, and find a short story of its harm.");
   private final OptionSpec trace =
       syntax.file("--trace", "FILE", "Write all events of a single seed.");
   private final OptionSpec history =
@@ -118,6 +122,7 @@ public final class SimulateCommand extends Subcommand {
       raftctl simulate --time 10m --nodes 5 --nemesis partition,crash-storm
       raftctl simulate --seed 11 --trace trace.txt --history history.jsonl
       raftctl simulate --seed 11 --nodes 5 --page seed-11.html
+      raftctl simulate --without own-term-commit
     """;
   }
 
@@ -137,6 +142,15 @@ public final class SimulateCommand extends Subcommand {
     Options.requireDifferentFiles(directory, trace, page);
     Options.requireDifferentFiles(directory, history, page);
     boolean alone = one != null && limit == null;
+    if (without.getValue() instanceof Rule rule) {
+      if (nemesis.getValue() != null || history.getValue() != null) {
+        return report.misused("--without takes neither --nemesis nor --history", "leave them out");
+      }
+      long count = alone ? 1 : many != null ? many : RuleStory.SEEDS;
+      StoryOptions story = new StoryOptions(file(report, trace), PageFile.of(directory, page));
+      Seeds searched = new Seeds(one == null ? 1 : one, count, limit);
+      return RuleStory.find(report, rule, choice().nodes(), searched, story);
+    }
     for (OptionSpec single : List.of(trace, page)) {
       if (single.getValue() != null && !alone) {
         return report.misused(single.longestName() + " needs a single seed", "use --seed alone");

@@ -76,6 +76,11 @@ public record Console(
         && !"dumb".equals(env.get("TERM"));
   }
 
+  /// Whether `in` and `out` are the terminal of this process.
+  public boolean isTerminal() {
+    return in instanceof StandardInput && hasTerminal();
+  }
+
   /// Whether data can no longer be written, for example because `head` has closed the pipe.
   public boolean isClosed() {
     return out.checkError();

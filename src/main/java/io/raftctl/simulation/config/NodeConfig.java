@@ -17,6 +17,8 @@ import io.raftctl.statemachine.session.SessionLimits;
 /// @param sessions the limits of the sessions; small ones make expiry frequent
 /// @param appliesAsync whether the state machine runs outside the loop, is slow, and loses its
 ///   state at times, as an external program may
+/// @param keepsBooks whether the log records the incarnations and the formats of the members.
+///   Without these entries, it looks like the logs in the paper
 public record NodeConfig(
     int electionTicks,
     RaftConfig.Features features,
@@ -24,7 +26,8 @@ public record NodeConfig(
     long snapshotBytes,
     RaftConfig.Limits limits,
     SessionLimits sessions,
-    boolean appliesAsync) {
+    boolean appliesAsync,
+    boolean keepsBooks) {
   /// The length of a tick, without the drift of a node's clock.
   public static final long TICK_MICROS = 10_000;
 
@@ -36,7 +39,8 @@ public record NodeConfig(
           1 << 30,
           RaftConfig.Limits.DEFAULT,
           SessionLimits.DEFAULT,
-          false);
+          false,
+          true);
 
   /// The least election timeout.
   public long electionMicros() {
@@ -45,6 +49,6 @@ public record NodeConfig(
 
   NodeConfig withElections(int ticks) {
     return new NodeConfig(
-        ticks, features, segmentBytes, snapshotBytes, limits, sessions, appliesAsync);
+        ticks, features, segmentBytes, snapshotBytes, limits, sessions, appliesAsync, keepsBooks);
   }
 }

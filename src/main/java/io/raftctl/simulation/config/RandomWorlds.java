@@ -150,7 +150,8 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
           oneIn(2)
               ? SessionLimits.DEFAULT
               : new SessionLimits(pick(2, 4, 10), pick(600, 4_000), 10_000),
-          faults.hasNameless(oneIn(3)));
+          faults.hasNameless(oneIn(3)),
+          true);
     }
 
     private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {

@@ -89,6 +89,7 @@ public final class WorldText {
     properties.put("session-bytes", text(core.sessions().sessionBytesMax()));
     properties.put("all-sessions-bytes", text(core.sessions().bytesMax()));
     properties.put("slow-apply", onOff(core.appliesAsync()));
+    properties.put("bookkeeping", onOff(core.keepsBooks()));
     properties.put("troubles", words(world.faults()));
     return properties;
   }
@@ -136,7 +137,8 @@ public final class WorldText {
             (int) number("sessions", sessions.sessionsMax(), 1, 1 << 20),
             bytes("session-bytes", Math.min(sessions.sessionBytesMax(), allSessions)),
             allSessions),
-        isOn("slow-apply"));
+        isOn("slow-apply"),
+        !properties.containsKey("bookkeeping") || isOn("bookkeeping"));
   }
 
   /// A segment consists of whole sectors.

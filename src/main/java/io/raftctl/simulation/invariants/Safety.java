@@ -85,7 +85,12 @@ public final class Safety {
   /// The index at which each request ran.
   private final SortedMap<RequestId, Long> requests = new TreeMap<>();
 
-  public Safety(List<NodeId> nodes) {
+  private final boolean isStrict;
+
+  /// @param isStrict false if the nodes lack a rule. The properties that a rule protects are then
+  ///   recorded, but not checked
+  public Safety(List<NodeId> nodes, boolean isStrict) {
+    this.isStrict = isStrict;
     nodes.forEach(node -> disks.put(node, new DurableModel()));
   }
 
@@ -100,6 +105,12 @@ public final class Safety {
   /// The committed entry at `index`, or null if there is none yet.
   public @Nullable Entry committed(long index) {
     return index <= committed.size() ? committed.get((int) index - 1) : null;
+  }
+
+  /// The entry with this id, or null if no node has written it.
+  public @Nullable Entry written(EntryId id) {
+    EntryInLog known = written.get(id);
+    return known == null ? null : known.entry;
   }
 
   /// The committed members; empty before the first configuration entry.
@@ -156,7 +167,7 @@ public final class Safety {
   /// @return whether the entry is new
   private boolean link(Entry entry, EntryId before) {
     EntryInLog known = written.putIfAbsent(entry.id(), new EntryInLog(before, entry));
-    if (known != null && !(known.before.equals(before) && known.entry.equals(entry))) {
+    if (isStrict && known != null && !(known.before.equals(before) && known.entry.equals(entry))) {
       throw new Violation(
           "log matching: %s follows %s in one log and differs or follows %s in another"
               .formatted(entry.id(), before, known.before));
@@ -166,7 +177,9 @@ public final class Safety {
 
   /// Checks two successive configurations in a log.
   public void membersFollow(Configuration before, Configuration now) {
-    overlap.check(before, now);
+    if (isStrict) {
+      overlap.check(before, now);
+    }
   }
 
   /// Checks that a recovered entry was written before. A crash may remove entries, but adds none.
@@ -276,7 +289,7 @@ public final class Safety {
         before = entry.id();
       }
     }
-    if (message instanceof Message.VoteReply reply && reply.granted()) {
+    if (isStrict && message instanceof Message.VoteReply reply && reply.granted()) {
       NodeId other = votes.putIfAbsent(new Vote(reply.from(), reply.term()), reply.to());
       Violation.unless(
           other == null || other.equals(reply.to()),
@@ -315,7 +328,7 @@ public final class Safety {
               .formatted(
                   raft.id(), termBefore, commitIndexBefore, raft.term(), raft.commitIndex()));
     }
-    if (raft.leads()) {
+    if (isStrict && raft.leads()) {
       checkLeader(raft);
       if (raft.term() == termBefore) {
         checkAppendOnly(raft);
@@ -338,13 +351,17 @@ public final class Safety {
   /// Checks that no request runs twice, however often it is in the log.
   private void checkOnce(long index) {
     Entry entry = committed(index);
+    if (!isStrict && entry != null && entry.kind() != Entry.Kind.COMMAND) {
+      return; // Another node has committed another entry here.
+    }
     if (entry == null) {
       throw new Violation(
           "state machine safety: the entry applied at " + index + " is not committed");
     }
     RequestId request = CommandEnvelope.decode(entry.data()).id();
     Long twice = requests.putIfAbsent(request, index);
-    Violation.unless(twice == null, "once: %s ran at %s and at %d", request, twice, index);
+    Violation.unless(
+        !isStrict || twice == null, "once: %s ran at %s and at %d", request, twice, index);
   }
 
   /// Checks that a node starts with at least the state of its snapshot, or with none if that
@@ -408,7 +425,7 @@ public final class Safety {
     Entry known = committed(index);
     if (known == null) {
       extendCommitted(raft, id);
-    } else if (!known.id().equals(id)) {
+    } else if (isStrict && !known.id().equals(id)) {
       throw new Violation(
           "state machine safety: node %s committed %s where %s is committed"
               .formatted(raft.id(), id, known));
@@ -420,7 +437,8 @@ public final class Safety {
   private void extendCommitted(Raft raft, EntryId id) {
     Configuration before = membersBefore.getOrDefault(raft.id(), raft.members());
     Violation.unless(
-        raft.members().decided(node -> isDurable(node, id))
+        !isStrict
+            || raft.members().decided(node -> isDurable(node, id))
             || before.decided(node -> isDurable(node, id)),
         "commit: node %s committed %s, which is synced on too few of %s",
         raft.id(),
@@ -448,7 +466,7 @@ public final class Safety {
       justRun.add(index);
     }
     Violation.unless(
-        known == null || known.equals(now),
+        !isStrict || known == null || known.equals(now),
         "state machine safety: node %s came to %s at %d, another one to %s",
         node,
         now,

@@ -29,7 +29,7 @@ class LostEntriesTest {
   private static final List<NodeId> ALL = List.of(ONE, TWO, THREE);
   private static final String SEGMENT = "log-00000001";
 
-  private final Safety safety = new Safety(ALL);
+  private final Safety safety = new Safety(ALL, true);
   private final SimulatedDisk disk = new SimulatedDisk("disk", new SplittableRandom(1));
   private final ObservedStore store = new ObservedStore(ONE, open(), safety.disk(ONE), safety);
 

@@ -36,7 +36,7 @@ class SafetyTest {
   private static final NodeId ONE = new NodeId("1");
   private static final NodeId TWO = new NodeId("2");
 
-  private final Safety safety = new Safety(List.of(ONE, TWO));
+  private final Safety safety = new Safety(List.of(ONE, TWO), true);
 
   @Test
   void replacedCommittedEntryIsReported() {

@@ -1,0 +1,162 @@
+package io.raftctl.cli.learn;
+
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.scenario.ScenarioFiles;
+import io.raftctl.cli.scenario.StoryText;
+import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.client.ClusterException;
+import io.raftctl.learn.Course;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.LessonReader;
+import io.raftctl.learn.PlayedLesson;
+import io.raftctl.repl.LineEditor;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.util.Objects;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/// `learn`: lessons about Raft on a simulated cluster.
+public final class LearnCommand extends Subcommand {
+  private static final String LIST_HINT = "'raftctl learn ls' lists the lessons";
+
+  private final OptionSpec taskOnly = syntax.flag("--task", "Begin with the task of the lesson.");
+  private final PositionalParamSpec first =
+      syntax.name(
+          "0", "0..1", "LESSON", "A name or a file, or ls or show (default: the next lesson).");
+  private final PositionalParamSpec second =
+      syntax.name("1", "0..1", "NAME", "With show: the lesson whose file is printed.");
+
+  @Override
+  protected String help() {
+    return """
+    Learn Raft in short lessons, and see what breaks without each rule.
+
+    A lesson tells a situation, asks for your prediction, and runs a simulated cluster.
+    Then it repeats the story without one rule of Raft, and ends with a task for you.
+    Without a name, it goes on where you were. Answers can come from standard input.
+    Exit code 1 means that this input ended before the lesson.
+    docs/learn/lessons.md says how to write a lesson.
+
+    Examples:
+      raftctl learn
+      raftctl learn ls
+      raftctl learn figure-8
+      raftctl learn show reads > mine.raft; raftctl learn mine.raft
+    """;
+  }
+
+  @Override
+  public ExitCode run(Report report) throws ClusterException, IOException {
+    Progress progress = new Progress(report.console().env());
+    String name = first.getValue();
+    String shown = second.getValue();
+    if ("show".equals(name) != (shown != null)) {
+      return report.misused("name one lesson, as in 'learn NAME' or 'learn show NAME'", LIST_HINT);
+    }
+    if (shown != null) {
+      report.console().out().print(text(shown, report.console()));
+      return ExitCode.DONE;
+    }
+    if ("ls".equals(name)) {
+      return list(report, progress);
+    }
+    String next = name != null ? name : progress.next();
+    if (next == null) {
+      report.line("You have finished all lessons. 'raftctl learn NAME' repeats one:");
+      return list(report, progress);
+    }
+    boolean atTask = Options.isSet(taskOnly) || (name == null && progress.isAtTask(next));
+    return teach(report, next, atTask, progress);
+  }
+
+  private static ExitCode list(Report report, Progress progress)
+      throws ClusterException, IOException {
+    for (String name : Course.NAMES) {
+      Lesson lesson = Course.lesson(name);
+      int number = Course.NAMES.indexOf(name) + 1;
+      boolean isDone = progress.isDone(name);
+      report.print(
+          "%2d  %-17s%-6s%s".formatted(number, name, isDone ? "done" : "", lesson.title()),
+          JsonData.of("name", name)
+              .and("title", lesson.title())
+              .and("rule", Objects.requireNonNull(lesson.rule()).word())
+              .and("done", isDone));
+    }
+    return ExitCode.DONE;
+  }
+
+  /// The text of the lesson with this name, or else of the file.
+  private static String text(String name, Console console) throws ClusterException, IOException {
+    String own = Course.text(name);
+    String text = own != null ? own : ScenarioFiles.read(name, console);
+    if (text == null) {
+      throw ClusterException.usage("there is no lesson and no file '" + name + "'", LIST_HINT);
+    }
+    return text;
+  }
+
+  private static ExitCode teach(Report report, String name, boolean atTask, Progress progress)
+      throws ClusterException, IOException {
+    Console console = report.console();
+    Lesson lesson = LessonReader.read(name, text(name, console));
+    if (atTask && lesson.task() == null) {
+      return report.misused(name + " has no task", "leave out --task");
+    }
+    PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, false);
+    int number = Course.NAMES.indexOf(name) + 1;
+    String heading =
+        (number == 0 ? "" : "Lesson %d of %d: ".formatted(number, Course.NAMES.size()))
+            + lesson.title();
+    boolean isTerminal = console.isTerminal();
+    try (LineEditor editor = isTerminal ? LineEditor.open() : null) {
+      LessonDialogue dialogue =
+          new LessonDialogue(
+              console.out(), editor == null ? echoed(console) : editor::next, isTerminal);
+      if (!atTask) {
+        dialogue.tellStory(heading, played);
+      }
+      if (lesson.task() != null) {
+        if (number > 0) {
+          progress.finishStory(name);
+        }
+        dialogue.setTask(lesson, lesson.task());
+      }
+    } catch (LessonDialogue.Left left) {
+      report.line("");
+      return isTerminal
+          ? ExitCode.DONE
+          : report.negative(
+              "unfinished",
+              "the input ended before the lesson",
+              "give a line for each question, and the lines of the task or 'skip'");
+    } catch (CharacterCodingException e) {
+      return report.misused("standard input is not valid UTF-8", TextInput.ADVICE);
+    }
+    if (number > 0) {
+      progress.finish(name);
+      report.line(
+          progress.next() == null
+              ? "You have finished all lessons."
+              : "Next: 'raftctl learn' begins the lesson '" + progress.next() + "'.");
+    }
+    return ExitCode.DONE;
+  }
+
+  /// Reads the lines of a pipe or a file, and prints them, so that the output reads as a dialogue.
+  private static LessonDialogue.Input echoed(Console console) {
+    BufferedReader lines = TextInput.lines(console.in());
+    return prompt -> {
+      console.out().append(prompt).flush();
+      String line = lines.readLine();
+      console.out().append(line == null ? "" : Report.oneLine(line) + "\n");
+      return line;
+    };
+  }
+}

@@ -1,0 +1,189 @@
+package io.raftctl.cli.learn;
+
+import io.raftctl.cli.scenario.StoryText;
+import io.raftctl.client.ClusterException;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.Lesson.Choice;
+import io.raftctl.learn.Lesson.Question;
+import io.raftctl.learn.Lesson.Task;
+import io.raftctl.learn.PlayedLesson;
+import io.raftctl.learn.Story;
+import io.raftctl.learn.TaskAttempt;
+import io.raftctl.simulation.fault.Harm;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Tells a lesson at a terminal, and takes the student's answers and commands.
+final class LessonDialogue {
+  /// The lines that the student types.
+  interface Input {
+    /// @return null at the end of the input
+    @Nullable String next(String prompt) throws IOException;
+  }
+
+  /// The student has left, or the input has ended.
+  static final class Left extends Exception {
+    private static final long serialVersionUID = 1;
+  }
+
+  private static final List<String> LEAVING = List.of("quit", "exit");
+
+  private static final String LEGEND =
+      "In the tables, (t2 x=a) is an entry of term 2 that sets x to a. It stands in [square"
+          + " brackets] once its node knows that it is committed.";
+
+  private static final String OWN_VERBS =
+      "Also: hint, undo, solution, skip and quit. 'help VERB' explains a command. Time stands still"
+          + " until a command waits: try 'sleep 10ms'.";
+
+  private final PrintStream out;
+  private final StoryText text;
+  private final Input input;
+  private final boolean pauses;
+
+  /// @param pauses whether to wait for Enter before a new part, so that none scrolls away unread
+  LessonDialogue(PrintStream out, Input input, boolean pauses) {
+    this.out = out;
+    this.text = new StoryText(out);
+    this.input = input;
+    this.pauses = pauses;
+  }
+
+  /// Tells the story with its questions, and then the part that differs without the rule.
+  void tellStory(String heading, PlayedLesson played) throws IOException, Left {
+    text.heading(heading);
+    text.paragraph(LEGEND);
+    int chosen = 0;
+    int right = 0;
+    for (Story.Step step : played.story().steps()) {
+      switch (step) {
+        case Story.Asks(_, Question question) -> chosen = ask(question);
+        case Story.Reveals(_, Question question) -> right += reveal(question, chosen) ? 1 : 0;
+        case Story.Says _, Story.Runs _ -> text.step(step);
+      }
+    }
+    int questions = played.lesson().questions().size();
+    if (questions > 0) {
+      text.paragraph("You predicted %d of %d outcomes.".formatted(right, questions));
+    }
+    Story broken = played.broken();
+    if (broken != null && broken.harm() instanceof Harm harm) {
+      pause();
+      text.heading("The same story without the rule '" + harm.rule().word() + "'");
+      broken.steps().stream().skip(broken.sharedSteps()).forEach(text::step);
+      text.harm(harm);
+      out.println();
+    }
+    pause();
+  }
+
+  private int ask(Question question) throws IOException, Left {
+    text.item("? ", question.text());
+    List<String> letters = new ArrayList<>();
+    for (Choice choice : question.choices()) {
+      letters.add(letter(letters.size()));
+      text.item("  " + letters.getLast() + ") ", choice.text());
+    }
+    String prompt = "Your prediction (" + String.join(", ", letters) + "): ";
+    while (true) {
+      String typed = read(prompt).toLowerCase(Locale.ROOT).replace(")", "");
+      if (letters.contains(typed)) {
+        out.println();
+        return letters.indexOf(typed);
+      }
+      if (!typed.isEmpty()) {
+        out.println("Type one of these letters, or quit.");
+      }
+    }
+  }
+
+  private static String letter(int position) {
+    return Character.toString('a' + position);
+  }
+
+  private boolean reveal(Question question, int chosen) throws IOException, Left {
+    Choice right = question.choices().get(question.right());
+    if (chosen == question.right()) {
+      text.paragraph("Right. " + right.reason());
+    } else {
+      text.paragraph("Not " + letter(chosen) + ". " + question.choices().get(chosen).reason());
+      text.paragraph("The answer is %s. %s".formatted(letter(question.right()), right.reason()));
+    }
+    pause();
+    return chosen == question.right();
+  }
+
+  /// Returns when the student has solved the task, or skips it.
+  void setTask(Lesson lesson, Task task) throws ClusterException, IOException, Left {
+    TaskAttempt attempt = new TaskAttempt(lesson, task, StoryText.FAILURES);
+    text.heading("Your task");
+    text.paragraph(task.text());
+    show(attempt);
+    String verbs = attempt.verbs().isEmpty() ? "see 'help'" : String.join(", ", attempt.verbs());
+    text.paragraph("Commands: " + verbs + ". " + OWN_VERBS);
+    Iterator<String> hints = task.hints().iterator();
+    while (!attempt.isSolved()) {
+      String line = read("task> ");
+      switch (line) {
+        case "skip" -> {
+          return;
+        }
+        case "hint" ->
+            text.paragraph(hints.hasNext() ? hints.next() : "No hint is left; try 'solution'.");
+        case "solution" -> {
+          text.item("", "From the start of the task ('undo' goes back), these lines solve it:");
+          text.output(String.join("\n", task.solution()));
+          text.endCommands();
+        }
+        case "undo" -> undo(attempt);
+        case "help" -> {
+          attempt.verbs().forEach(verb -> text.output(attempt.help(verb)));
+          text.output(attempt.verbs().isEmpty() ? attempt.run(line) : "");
+          text.paragraph(OWN_VERBS);
+        }
+        default -> run(attempt, line);
+      }
+    }
+    text.paragraph("Solved.");
+  }
+
+  private void run(TaskAttempt attempt, String line) {
+    int before = attempt.steps();
+    text.output(attempt.run(line));
+    if (attempt.steps() > before) {
+      show(attempt);
+    }
+  }
+
+  private void undo(TaskAttempt attempt) throws ClusterException {
+    String undone = attempt.undo();
+    text.output(undone == null ? "there is nothing to undo" : "undone: " + undone);
+    show(attempt);
+  }
+
+  private void show(TaskAttempt attempt) {
+    text.output(attempt.run("show"));
+    text.endCommands();
+  }
+
+  private void pause() throws IOException, Left {
+    if (pauses) {
+      read("[Enter] ");
+      out.println();
+    }
+  }
+
+  private String read(String prompt) throws IOException, Left {
+    out.flush();
+    String line = input.next(prompt);
+    if (line == null || LEAVING.contains(line.strip())) {
+      throw new Left();
+    }
+    return line.strip();
+  }
+}

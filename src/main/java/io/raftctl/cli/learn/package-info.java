@@ -1,0 +1,8 @@
+/// `learn`: the lessons in a terminal and in a browser.
+///
+/// [io.raftctl.cli.learn.LearnCommand] finds a lesson, and has the package `learn` run it.
+/// `LessonDialogue` then tells it to the student, and `Progress` remembers how far the student is.
+@NullMarked
+package io.raftctl.cli.learn;
+
+import org.jspecify.annotations.NullMarked;

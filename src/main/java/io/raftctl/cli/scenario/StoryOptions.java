@@ -1,0 +1,78 @@
+package io.raftctl.cli.scenario;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.command.Syntax;
+import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.Story;
+import io.raftctl.simulation.fault.Harm;
+import io.raftctl.simulation.fault.Rule;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Runs a scenario as a story: prints its comments and commands, and the harm of a missing rule.
+///
+/// @param trace the file for each event of the simulation, or null
+/// @param page the page of the run, or null
+public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
+  /// Declares `--without`, whose value is a [Rule].
+  public static OptionSpec without(Syntax syntax, String description) {
+    return syntax.parsed("--without", "RULE", Rule.words(), description, Rule::of);
+  }
+
+  /// @param without the rule that the nodes lack, or null
+  /// @param json further fields for the JSON object of a run without a rule
+  public ExitCode tell(Report report, Lesson lesson, @Nullable Rule without, JsonObject json)
+      throws IOException {
+    Story story = play(lesson, without);
+    Harm harm = story.harm();
+    StoryText text = new StoryText(report.console().out());
+    if (!report.json()) {
+      text.heading(story.title());
+      story.steps().forEach(text::step);
+      text.endCommands();
+    }
+    if (page != null && !story.events().isEmpty()) {
+      story.events().forEach(page.listener());
+      page.write(story.title());
+    }
+    if (harm != null) {
+      json.putAll(StoryText.json(harm));
+      if (report.json()) {
+        report.line(json);
+      } else {
+        text.harm(harm);
+      }
+      return ExitCode.NEGATIVE;
+    }
+    if (story.failure() != null) {
+      report.warn("script", story.failure().text());
+      return ExitCode.of(story.failure().exitCode());
+    }
+    if (without != null) {
+      report.print(
+          "No harm: this story does not need %s. 'raftctl simulate --without %1$s' finds one that does."
+              .formatted(without.word()),
+          JsonData.of("rule", without.word()));
+    }
+    return ExitCode.DONE;
+  }
+
+  private Story play(Lesson lesson, @Nullable Rule without) throws IOException {
+    if (trace == null) {
+      return Story.play(lesson, without, StoryText.FAILURES, page != null, null);
+    }
+    try (PrintStream lines = new PrintStream(Files.newOutputStream(trace), false, UTF_8)) {
+      return Story.play(lesson, without, StoryText.FAILURES, page != null, lines::println);
+    }
+  }
+}

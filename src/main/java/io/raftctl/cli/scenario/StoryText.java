@@ -1,0 +1,104 @@
+package io.raftctl.cli.scenario;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.learn.Failures;
+import io.raftctl.learn.Story;
+import io.raftctl.simulation.fault.Harm;
+import io.raftctl.simulation.fault.Rule;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Map;
+
+/// Prints the steps of a [Story] for a reader at a terminal.
+public final class StoryText {
+  private static final int COLUMNS = 88;
+
+  /// Reports the failure of a line as `scenario run` does.
+  public static final Failures FAILURES =
+      (failure, to) -> {
+        Console console = new Console(Console.NO_INPUT, to, to, Map.of(), Path.of(""));
+        return new Report(console, false).actionFailed(failure).code();
+      };
+
+  private final PrintStream out;
+  private boolean isAfterCommand;
+
+  public StoryText(PrintStream out) {
+    this.out = out;
+  }
+
+  public void heading(String text) {
+    endCommands();
+    out.println(Report.oneLine(text));
+    out.println("=".repeat(Math.min(COLUMNS, text.length())) + "\n");
+  }
+
+  /// Prints a text in lines that fit a terminal, and an empty line after it.
+  public void paragraph(String text) {
+    item("", text);
+    out.println();
+  }
+
+  /// Prints a text after a mark, such as the number of an answer.
+  public void item(String mark, String text) {
+    endCommands();
+    StringBuilder line = new StringBuilder(mark);
+    for (String word : Report.oneLine(text).split(" +", -1)) {
+      if (line.length() > mark.length() && line.length() + word.length() >= COLUMNS) {
+        out.println(line);
+        line = new StringBuilder(" ".repeat(mark.length()));
+      }
+      line.append(line.length() > mark.length() ? " " : "").append(word);
+    }
+    out.println(line);
+  }
+
+  /// Prints comments and commands. Questions are for `raftctl learn`.
+  public void step(Story.Step step) {
+    switch (step) {
+      case Story.Says(_, String text) -> paragraph(text);
+      case Story.Runs(_, String line, String output) -> {
+        out.println("  > " + Report.oneLine(line));
+        output(output);
+      }
+      case Story.Asks _, Story.Reveals _ -> {}
+    }
+  }
+
+  /// Prints the output of a command.
+  public void output(String output) {
+    output.lines().forEach(line -> out.println("    " + Report.oneLine(line)));
+    isAfterCommand = true;
+  }
+
+  /// Prints an empty line if a command was printed last.
+  public void endCommands() {
+    if (isAfterCommand) {
+      out.println();
+    }
+    isAfterCommand = false;
+  }
+
+  /// Prints the harm, the broken property, and the step that the rule would have prevented.
+  public void harm(Harm harm) {
+    Rule rule = harm.rule();
+    item("Harm:   ", harm.text());
+    item("Broken: ", harm.property());
+    item("Rule:   ", "%s: %s (%s).".formatted(rule.word(), rule.text(), rule.section()));
+    item("        ", harm.prevention());
+  }
+
+  /// The same as an object.
+  public static JsonObject json(Harm harm) {
+    return JsonData.of("rule", harm.rule().word())
+        .and("harm", harm.text())
+        .and("harmMicros", harm.micros())
+        .and("property", harm.property())
+        .and("cause", harm.cause().text())
+        .and("causeMicros", harm.cause().micros())
+        .and("causeNode", harm.cause().node().value());
+  }
+}

@@ -1,0 +1,67 @@
+package io.raftctl.cli.simulate;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.scenario.StoryOptions;
+import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.ClusterException;
+import io.raftctl.learn.LessonReader;
+import io.raftctl.simulation.RuleSearch;
+import io.raftctl.simulation.fault.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `simulate --without`: finds a seed in which the missing rule does harm, and tells its shortest
+/// story.
+final class RuleStory {
+  /// The number of seeds that are tried unless the user names another.
+  static final long SEEDS = 20_000;
+
+  private RuleStory() {}
+
+  /// @param nodes the size of the clusters; 0 if the rule determines it
+  static ExitCode find(Report report, Rule rule, int nodes, Seeds seeds, StoryOptions options)
+      throws ClusterException, IOException, InterruptedException {
+    RuleSearch search = new RuleSearch(rule, nodes);
+    long start = System.nanoTime();
+    long tried = 0;
+    for (; seeds.goOn(tried, Duration.ofNanos(System.nanoTime() - start)); tried++) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      RuleSearch.Found found =
+          search.run(seeds.first() + tried, Thread.currentThread()::isInterrupted);
+      if (found != null) {
+        return tell(report, rule, found, options);
+      }
+    }
+    report.print(
+        "no harm without %s in %d seeds; try more with --seeds or --time"
+            .formatted(rule.word(), tried),
+        JsonData.of("rule", rule.word()).and("seeds", tried));
+    return ExitCode.DONE;
+  }
+
+  private static ExitCode tell(
+      Report report, Rule rule, RuleSearch.Found found, StoryOptions options)
+      throws ClusterException, IOException {
+    Path directory = report.console().directory();
+    String file = ShrunkScenario.freeName(directory, rule.word() + "-seed-" + found.seed());
+    ShrunkScenario scenario = new ShrunkScenario(file, found.whole(), found.shrunk());
+    List<String> lines = new ArrayList<>();
+    lines.add("# Seed %d without %s: %s".formatted(found.seed(), rule.word(), rule.harm()));
+    lines.add("");
+    lines.add("# " + scenario.text() + ".");
+    lines.add(
+        "# Repeat it with: raftctl scenario run %s --without %s".formatted(file, rule.word()));
+    lines.addAll(found.shrunk().script().lines());
+    lines.add("show");
+    ShrunkScenario.write(directory, file, lines);
+    JsonObject json = JsonData.of("seed", found.seed()).and("shrunk", scenario.json());
+    return options.tell(report, LessonReader.read(file, String.join("\n", lines)), rule, json);
+  }
+}

@@ -1,0 +1,79 @@
+package io.raftctl.learn;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.scenario.ScenarioCluster;
+import io.raftctl.script.Expectation;
+import io.raftctl.script.Interpreter;
+import io.raftctl.script.ScriptRunner;
+import io.raftctl.script.Transcript;
+import io.raftctl.simulation.fault.Rule;
+import io.raftctl.simulation.observers.RunObservers;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.LineNumberReader;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A simulated cluster that runs lines, and keeps their output instead of printing it.
+final class Stage {
+  /// The result of a line.
+  ///
+  /// @param output with its error, if it has failed
+  record Ran(String line, Interpreter.Result result, String output) {
+    boolean meets(List<Expectation> conditions) {
+      return conditions.stream()
+          .allMatch(it -> it.complaint(line, result.exitCode(), output).isEmpty());
+    }
+  }
+
+  static final int USAGE = 2;
+  private static final String PREFIX = "raftctl: ";
+
+  final ScenarioCluster cluster;
+  private final Transcript transcript = new Transcript();
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+  private final PrintStream out = transcript.over(new PrintStream(output, false, UTF_8));
+  private final Interpreter interpreter;
+
+  Stage(Failures failures, RunObservers observers, @Nullable Rule without) {
+    cluster =
+        without == null
+            ? new ScenarioCluster(observers)
+            : ScenarioCluster.without(without, observers);
+    interpreter = new Interpreter(cluster, failure -> failures.report(failure, out), out);
+  }
+
+  Ran run(String line) {
+    output.reset();
+    Interpreter.Result result = interpreter.run(line);
+    return new Ran(line, result, withoutPrefix(output).stripTrailing());
+  }
+
+  private static String withoutPrefix(ByteArrayOutputStream text) {
+    return text.toString(UTF_8).replaceAll("(?m)^" + PREFIX, "");
+  }
+
+  /// Runs a script with its expectations.
+  ///
+  /// @param commands runs a command by [#run]
+  /// @param comments gets the other lines
+  /// @return the failure that has ended the script, or null
+  Story.@Nullable Failure runScript(
+      LineNumberReader lines,
+      String source,
+      Function<String, Interpreter.Result> commands,
+      Consumer<String> comments) {
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    PrintStream err = new PrintStream(errors, false, UTF_8);
+    try {
+      int code = new ScriptRunner(commands, err, err, transcript, comments).run(lines, source);
+      return code == 0 ? null : new Story.Failure(code, withoutPrefix(errors).strip());
+    } catch (IOException e) {
+      throw new AssertionError("the script is in memory", e);
+    }
+  }
+}
