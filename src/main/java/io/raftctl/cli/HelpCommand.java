@@ -1,33 +1,49 @@
 package io.raftctl.cli;
 
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.learn.Glossary;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `help`: the overview, or one command's help.
+/// `help`: the overview, one command's help, or a word of Raft.
 final class HelpCommand extends Subcommand {
   private final PositionalParamSpec topic =
-      syntax.parameter("0", "0..1", "COMMAND", "The command to explain (default: all commands).");
+      syntax.parameter(
+          "0",
+          "0..1",
+          "COMMAND",
+          "A command, a word of Raft, or glossary (default: all commands).");
 
   @Override
   protected String help() {
-    return "Show the overview, or the help of one command.";
+    return "Show the overview, the help of one command, or what a word of Raft means.";
   }
 
   @Override
-  public ExitCode run(Report report) {
+  public ExitCode run(Report report) throws IOException {
     String name = topic.getValue();
     if (name == null) {
       Help.print(report.console().out());
       return ExitCode.DONE;
     }
     Subcommand command = Subcommands.create(name);
-    if (command == null) {
+    List<Glossary.Word> words =
+        name.equals("glossary") ? Glossary.all() : Stream.ofNullable(Glossary.find(name)).toList();
+    if (command == null && words.isEmpty()) {
       return Raftctl.unknown(name, report);
     }
-    Help.print(new CommandLine(command.spec(name)), report.console());
+    if (command != null) {
+      Help.print(new CommandLine(command.spec(name)), report.console());
+      report.console().out().print(words.isEmpty() ? "" : "\nIn Raft:\n");
+    }
+    StoryText text = new StoryText(report.console().out());
+    words.forEach(word -> text.item("%-17s".formatted(word.name()), word.meaning()));
     return ExitCode.DONE;
   }
 }

@@ -38,6 +38,7 @@ final class Stage {
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private final PrintStream out = transcript.over(new PrintStream(output, false, UTF_8));
   private final Interpreter interpreter;
+  private @Nullable Ran last;
 
   Stage(Failures failures, RunObservers observers, @Nullable Rule without) {
     cluster =
@@ -50,7 +51,13 @@ final class Stage {
   Ran run(String line) {
     output.reset();
     Interpreter.Result result = interpreter.run(line);
-    return new Ran(line, result, withoutPrefix(output).stripTrailing());
+    last = new Ran(line, result, withoutPrefix(output).stripTrailing());
+    return last;
+  }
+
+  /// The line that has run last, or null.
+  @Nullable Ran last() {
+    return last;
   }
 
   private static String withoutPrefix(ByteArrayOutputStream text) {
@@ -71,7 +78,14 @@ final class Stage {
     PrintStream err = new PrintStream(errors, false, UTF_8);
     try {
       int code = new ScriptRunner(commands, err, err, transcript, comments).run(lines, source);
-      return code == 0 ? null : new Story.Failure(code, withoutPrefix(errors).strip());
+      String text = withoutPrefix(errors).strip();
+      // A failed expectation names its cause. That of a failed line is the output of the line.
+      Ran failed = last;
+      String cause =
+          failed != null && text.endsWith(": " + failed.line.strip())
+              ? ": " + failed.output.replace('\n', ' ')
+              : "";
+      return code == 0 ? null : new Story.Failure(code, text + cause);
     } catch (IOException e) {
       throw new AssertionError("the script is in memory", e);
     }

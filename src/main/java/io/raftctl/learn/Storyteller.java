@@ -12,7 +12,6 @@ import java.io.LineNumberReader;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,6 @@ final class Storyteller {
   private final List<Story.Step> steps = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
   private final StringBuilder paragraph = new StringBuilder();
-  private Stage.@Nullable Ran last;
   private Story.@Nullable Failure failure;
 
   /// The number of the line of the last command in the story.
@@ -54,12 +52,7 @@ final class Storyteller {
   Story play() {
     Story.Failure ended = stage.runScript(lines, lesson.source(), this::command, this::otherLine);
     endParagraph();
-    if (failure == null && ended != null) {
-      // The output of a failed line is its cause. A failed expectation names the cause itself.
-      boolean hasCause = last != null && ended.text().endsWith(": " + last.line().strip());
-      String cause = hasCause ? ": " + Objects.requireNonNull(last).output() : "";
-      failure = new Story.Failure(ended.exitCode(), ended.text() + cause);
-    }
+    failure = failure == null ? ended : failure;
     int shared = sharedSteps < 0 ? steps.size() : sharedSteps;
     return new Story(lesson.title(), without, steps, shared, events, stage.cluster.harm(), failure);
   }
@@ -67,7 +60,6 @@ final class Storyteller {
   private Interpreter.Result command(String line) {
     endParagraph();
     Stage.Ran ran = stage.run(line);
-    last = ran;
     if (stage.cluster.hasDeviated()) {
       part();
     }
@@ -75,9 +67,7 @@ final class Storyteller {
       addCommand(ran.output());
     }
     Interpreter.Result result = ran.result();
-    boolean decides =
-        lesson.questions().stream().anyMatch(it -> it.revealLine() == lines.getLineNumber() + 1);
-    boolean goesOn = (without != null || decides) && result.exitCode() != Stage.USAGE;
+    boolean goesOn = without != null && result.exitCode() != Stage.USAGE;
     return goesOn ? new Interpreter.Result(0, result.ends()) : result;
   }
 
@@ -135,7 +125,7 @@ final class Storyteller {
 
   /// Checks that the run agrees with the right answer, and with no wrong one.
   private void check(Question question) {
-    Stage.Ran decides = last;
+    Stage.Ran decides = stage.last();
     for (Choice choice : question.choices()) {
       if (decides == null || decides.meets(choice.conditions()) != choice.isRight()) {
         String cause =

@@ -36,7 +36,7 @@ final class EntryLabel {
         + ids(members.voters());
   }
 
-  private static String ids(SortedSet<NodeId> nodes) {
+  static String ids(SortedSet<NodeId> nodes) {
     return nodes.stream().map(NodeId::value).collect(Collectors.joining(","));
   }
 

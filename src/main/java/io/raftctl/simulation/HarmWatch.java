@@ -32,7 +32,7 @@ final class HarmWatch {
   private static final long STUCK_MICROS = 1_000_000;
 
   private static final String LINEARIZABILITY =
-      "Linearizability (§8) is broken: each request takes effect exactly once, between its start"
+      "Linearizability (§8): each request takes effect exactly once, between its start"
           + " and its answer.";
 
   /// A step without the rule, and the entries that it concerns.
@@ -133,7 +133,7 @@ final class HarmWatch {
         found(
             "Nodes %s and %s were both elected in term %d."
                 .formatted(other, raft.id(), raft.term()),
-            "Election Safety (Figure 3) is broken: a term has at most one leader.",
+            "Election Safety (Figure 3): a term has at most one leader.",
             causeAt(0));
       }
       recordCommits(raft, before == null ? 0 : before.index());
@@ -178,7 +178,7 @@ final class HarmWatch {
                     answered == null ? Objects.requireNonNull(commits.get(id)).micros : answered),
                 leader.id(),
                 leader.term()),
-        "Leader Completeness (Figure 3) is broken: every later leader has a committed entry.",
+        "Leader Completeness (Figure 3): every later leader has a committed entry.",
         causeAt(id.index()));
   }
 
@@ -191,7 +191,7 @@ final class HarmWatch {
         "Nodes %s and %s both have %s, but entry %d is %s on node %1$s, and %s on node %2$s."
             .formatted(
                 request.from(), follower, name(next), own.index(), content(previous), content(own)),
-        "Log Matching (Figure 3) is broken: two logs that share an entry are equal up to it.",
+        "Log Matching (Figure 3): two logs that share an entry are equal up to it.",
         deviates(
             follower,
             "node %s accepted entries that follow %s. Its own entry %d was of term %d"
@@ -218,7 +218,7 @@ final class HarmWatch {
                   .formatted(
                       id, ledTerm, Harm.seconds(world.nowMicros()), cause.node(), raft.term())
               + " No write is possible until the next election ends.",
-          "No property of Figure 3 is broken: the cluster loses time, but no data.",
+          "No property of Figure 3. The cluster loses time, but no data.",
           cause);
     }
   }
@@ -245,7 +245,7 @@ final class HarmWatch {
                         .formatted(
                             node, Harm.seconds(cause.micros()), last + 1, leader.last().index())
                     + " It cannot help to commit a write.",
-                "No property of Figure 3 is broken, but the cluster survives one failure less.",
+                "No property of Figure 3, but the cluster survives one failure less.",
                 cause);
           }
         });

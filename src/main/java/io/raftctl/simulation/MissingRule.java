@@ -231,7 +231,7 @@ final class MissingRule implements InjectedBug {
       harms.deviates(
           id,
           "node %s changed the voters from %s to %s in one step"
-              .formatted(id, before.voters(), next.voters()));
+              .formatted(id, EntryLabel.ids(before.voters()), EntryLabel.ids(next.voters())));
       return next.afterJoint();
     }
   }

@@ -2,7 +2,10 @@ package io.raftctl.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.raftctl.testing.Slow;
@@ -35,6 +38,26 @@ class ArchitectureTest {
   void checkedClassesAreThoseOfTheProduct() {
     assertThat(OURS.contain("io.raftctl.cli.Main")).isTrue();
     assertThat(OURS.contain(ArchitectureTest.class)).isFalse();
+  }
+
+  /// A real node cannot import the simulator, by the rule for layers. So no flag, variable or file
+  /// of a node can take a rule of safety away.
+  @Test
+  void onlyTheSimulatorCanTakeARuleOfRaftAway() {
+    JavaClass rules = OURS.get("io.raftctl.raft.Rules");
+    List<String> users =
+        Stream.concat(
+                rules.getAllSubclasses().stream(),
+                rules.getDirectDependenciesToSelf().stream().map(Dependency::getOriginClass))
+            .map(JavaClass::getPackageName)
+            .toList();
+
+    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.simulation");
+    assertThat(rules.getAllSubclasses())
+        .extracting(JavaClass::getName)
+        .containsExactly("io.raftctl.simulation.MissingRule$RulesOfNode");
+    assertThat(rules.getFields()).allMatch(it -> it.getModifiers().contains(JavaModifier.FINAL));
+    assertThat(Layers.allowed("server")).contains("node").doesNotContain("simulation");
   }
 
   /// Each rule must name the samples that break it, and no others.

@@ -27,7 +27,7 @@ public enum Rule {
       "§5.4.1", "a node votes only for a log that is up to date", "a committed write is lost"),
   OWN_TERM_COMMIT(
       "§5.4.2",
-      "a leader counts copies only of entries of its own term",
+      "a leader counts copies only for entries of its own term",
       "a committed write is lost (Figure 8)"),
   READ_QUORUM("§8", "a read asks a majority", "a deposed leader answers with an old value"),
   SESSIONS("§8", "a request has an id", "a retry is applied twice"),

@@ -1,0 +1,207 @@
+package io.raftctl.cli.learn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonParser;
+import io.raftctl.cli.Shell;
+import io.raftctl.cli.Shell.Run;
+import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.learn.Course;
+import io.raftctl.learn.Glossary;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.Lesson.Choice;
+import io.raftctl.learn.Lesson.Question;
+import io.raftctl.simulation.fault.Rule;
+import io.raftctl.testing.CpuBound;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The course in a terminal, with the answers on standard input.
+@CpuBound
+class LessonsTest {
+  @TempDir private Path folder;
+
+  static List<String> names() {
+    return Course.NAMES;
+  }
+
+  private Run run(List<String> input, String... arguments) {
+    return new Shell(
+            InputStream.nullInputStream(), Map.of("XDG_STATE_HOME", folder.toString()), folder)
+        .reading(String.join("\n", input))
+        .run(arguments);
+  }
+
+  /// The output without the line breaks of paragraphs.
+  private static String text(Run run) {
+    return run.out().replaceAll("\\s+", " ");
+  }
+
+  private static String letter(int position) {
+    return Character.toString('a' + position);
+  }
+
+  private static List<String> rightAnswers(Lesson lesson) {
+    return new ArrayList<>(lesson.questions().stream().map(it -> letter(it.right())).toList());
+  }
+
+  @ParameterizedTest
+  @MethodSource("names")
+  void rightAnswersAndTheSolutionFinishTheLesson(String name) throws Exception {
+    Lesson lesson = Course.lesson(name);
+    List<String> input = rightAnswers(lesson);
+    input.addAll(lesson.task().solution());
+
+    Run run = run(input, "learn", name);
+
+    assertThat(run.err()).isEmpty();
+    assertThat(run.code()).isEqualTo(ExitCode.DONE);
+    int questions = lesson.questions().size();
+    assertThat(questions).isGreaterThan(1);
+    assertThat(text(run))
+        .contains("You predicted %d of %1$d".formatted(questions))
+        .containsSubsequence("without the rule '" + lesson.rule().word(), "Harm: ", "Solved.");
+  }
+
+  @ParameterizedTest
+  @MethodSource("names")
+  void eachWrongAnswerGetsItsOwnReason(String name) throws Exception {
+    List<Question> questions = Course.lesson(name).questions();
+    int rounds = questions.stream().mapToInt(it -> it.choices().size() - 1).max().orElseThrow();
+    for (int round = 0; round < rounds; round++) {
+      List<String> input = new ArrayList<>();
+      List<String> reasons = new ArrayList<>();
+      for (Question question : questions) {
+        List<Choice> wrong = question.choices().stream().filter(it -> !it.isRight()).toList();
+        Choice chosen = wrong.get(round % wrong.size());
+        input.add(letter(question.choices().indexOf(chosen)));
+        reasons.add(chosen.reason());
+        reasons.add(question.choices().get(question.right()).reason());
+      }
+      input.add("skip");
+
+      Run run = run(input, "learn", name);
+
+      assertThat(text(run)).containsSubsequence(reasons).contains("You predicted 0 of");
+      assertThat(run.out()).doesNotContain("Solved.");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          pre-vote             | was deposed at                | began term 3
+          stored-vote          | were both elected in term     | had erased its vote for node 1
+          truncate-at-conflict | x=paid was acknowledged at    | node 2 got a late message
+          majority-commit      | x=paid was acknowledged at    | node 1 committed entry 3
+          log-matching         | both have entry 4 of term 3   | node 1 accepted entries
+          up-to-date-vote      | x=paid was acknowledged at    | node 3 voted for node 1
+          own-term-commit      | x=paid was acknowledged at    | copies of entry 2 of term 1
+          read-quorum          | answered 'get x' with 'new'   | node 1 answered a read
+          sessions             | is applied twice              | took a retry for a new request
+          install-snapshot     | never gets entries 2 to 41    | sent node 3 no snapshot
+          joint-consensus      | x=paid was acknowledged at    | node 1 changed the voters
+          """)
+  void storyPassesWithItsRuleAndDoesHarmWithoutIt(String rule, String harm, String cause)
+      throws Exception {
+    String name = Course.NAMES.get(Rule.words().indexOf(rule));
+    Files.writeString(folder.resolve("mine.raft"), run(List.of(), "learn", "show", name).out());
+
+    Run with = run(List.of(), "scenario", "run", "mine.raft");
+    Run without = run(List.of(), "scenario", "run", "mine.raft", "--without", rule, "-o", "json");
+
+    assertThat(with.code()).as(with.err()).isEqualTo(ExitCode.DONE);
+    assertThat(without.code()).isEqualTo(ExitCode.NEGATIVE);
+    JsonObject verdict = JsonParser.object().from(without.out());
+    assertThat(verdict.getString("harm")).contains(harm);
+    assertThat(verdict.getString("cause")).contains(cause);
+    assertThat(verdict.getLong("causeMicros")).isBetween(1L, verdict.getLong("harmMicros"));
+  }
+
+  @Test
+  void storyThatDoesNotNeedTheRuleDoesNoHarm() {
+    Run run = run(List.of(), "scenario", "run", "split-vote", "--without", "own-term-commit");
+
+    assertThat(run.code()).isEqualTo(ExitCode.DONE);
+    assertThat(run.out()).contains("> cut 1 4", "No harm");
+  }
+
+  @Test
+  void learnGoesOnWhereTheStudentWas() throws Exception {
+    Lesson first = Course.lesson(Course.NAMES.getFirst());
+
+    Run left = run(rightAnswers(first), "learn");
+    assertThat(left.code()).isEqualTo(ExitCode.NEGATIVE);
+    assertThat(left.out()).startsWith("Lesson 1 of");
+
+    assertThat(run(first.task().solution(), "learn").out())
+        .startsWith("Your task")
+        .contains("Solved.");
+    assertThat(run(List.of(), "learn").out()).startsWith("Lesson 2 of");
+    assertThat(run(List.of(), "learn", "ls").out().lines())
+        .filteredOn(line -> line.contains(" done "))
+        .singleElement()
+        .asString()
+        .contains(first.title());
+  }
+
+  @Test
+  void taskHasHintsAndUndoAndRefusesShortcuts() throws Exception {
+    Lesson.Task task = Course.lesson("log-repair").task();
+    List<String> input =
+        new ArrayList<>(List.of("hint", "leader transfer 1", "kill 2 3", "kill 9"));
+    input.addAll(List.of("undo", "undo"));
+    input.addAll(task.solution());
+
+    Run run = run(input, "learn", "log-repair", "--task");
+
+    assertThat(text(run))
+        .containsSubsequence(
+            task.hints().getFirst(),
+            "this task has no 'leader'",
+            "2 down",
+            "undone: kill 2 3",
+            "2 follower",
+            "nothing to undo",
+            "Solved.");
+  }
+
+  @Test
+  void laterGoalCountsOnlyAfterTheEarlierOne() {
+    Run run =
+        run(List.of("sleep 10ms", "timeout 2", "sleep 50ms"), "learn", "isolated-leader", "--task");
+
+    assertThat(run.out()).doesNotContain("Solved.");
+  }
+
+  @Test
+  void manualHasEachRuleAndTheGlossaryOfHelp() throws Exception {
+    String manual =
+        Files.readString(Path.of(System.getProperty("raftctl.basedir"), "docs/learn/course.md"));
+
+    for (String name : Course.NAMES) {
+      Rule rule = Course.lesson(name).rule();
+      assertThat(manual).contains("| `%s` | %s |".formatted(rule.word(), rule.harm()));
+      assertThat(run(List.of(), "scenario", "ls").out())
+          .containsSubsequence(rule.word(), rule.section(), name);
+    }
+    for (Glossary.Word word : Glossary.all()) {
+      assertThat(manual).contains("| %s | %s |".formatted(word.name(), word.meaning()));
+      assertThat(text(run(List.of(), "help", word.name().toLowerCase(Locale.ROOT))))
+          .contains(word.meaning());
+    }
+  }
+}
