@@ -64,6 +64,7 @@ public final class EventJson {
     json.put("commit", now.commit());
     json.put("applied", now.applied());
     json.put("snapshot", now.snapshot());
+    json.put("peers", new JsonArray(now.peers().stream().map(EventJson::peer).toList()));
     json.put("unrecorded", now.unrecorded());
     json.put("obstacle", now.obstacle() == null ? null : word(now.obstacle()));
     json.put("voters", ids(now.voters()));
@@ -78,6 +79,10 @@ public final class EventJson {
 
   private static JsonArray runs(List<EntryId> starts) {
     return new JsonArray(starts.stream().map(it -> pair(it.index(), it.term())).toList());
+  }
+
+  private static JsonArray peer(NodeState.Peer peer) {
+    return new JsonArray(List.of(peer.node().value(), peer.nextIndex(), peer.matchIndex()));
   }
 
   private static JsonArray pair(long first, long second) {
@@ -158,6 +163,16 @@ public final class EventJson {
   private static void put(JsonObject json, MessageSummary.Detail detail) {
     switch (detail) {
       case MessageSummary.Range(long first, long last) -> json.put("entries", pair(first, last));
+      case MessageSummary.Append(EntryId previous, long last, long commit) -> {
+        json.put("entries", pair(previous.index() + 1, last));
+        json.put("previous", pair(previous.term(), previous.index()));
+        json.put("commit", commit);
+      }
+      case MessageSummary.Commit(long index) -> json.put("commit", index);
+      case MessageSummary.Rejection(EntryId previous, long conflict) -> {
+        json.put("previous", pair(previous.term(), previous.index()));
+        json.put("conflict", conflict);
+      }
       case MessageSummary.Candidate(EntryId last) ->
           json.put("last", pair(last.term(), last.index()));
       case MessageSummary.Vote(boolean granted, VoteRefusal because) -> {

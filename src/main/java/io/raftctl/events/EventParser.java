@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events from the objects of [EventJson], in their order. One instance reads one recording.
@@ -61,6 +62,7 @@ public final class EventParser {
         now.getLong("commit", old.commit()),
         now.getLong("applied", old.applied()),
         now.getLong("snapshot", old.snapshot()),
+        peers(now, old.peers()),
         now.getBoolean("unrecorded", old.unrecorded()),
         now.has("obstacle")
             ? constant(Obstacle.values(), now.getString("obstacle"))
@@ -123,7 +125,16 @@ public final class EventParser {
   private static MessageSummary.@Nullable Detail detail(JsonObject json) {
     JsonArray entries = json.getArray("entries");
     if (entries != null) {
-      return new MessageSummary.Range(entries.getLong(0), entries.getLong(1));
+      return json.has("previous")
+          ? new MessageSummary.Append(
+              entry(json, "previous"), entries.getLong(1), json.getLong("commit"))
+          : new MessageSummary.Range(entries.getLong(0), entries.getLong(1));
+    }
+    if (json.has("previous")) {
+      return new MessageSummary.Rejection(entry(json, "previous"), json.getLong("conflict"));
+    }
+    if (json.has("commit")) {
+      return new MessageSummary.Commit(json.getLong("commit"));
     }
     if (json.has("last")) {
       return new MessageSummary.Candidate(entry(json, "last"));
@@ -155,6 +166,19 @@ public final class EventParser {
       log.add(new EntryId(pair.getLong(1), pair.getLong(0)));
     }
     return List.copyOf(log);
+  }
+
+  private static List<NodeState.Peer> peers(JsonObject now, List<NodeState.Peer> old) {
+    JsonArray peers = now.getArray("peers");
+    return peers == null
+        ? old
+        : IntStream.range(0, peers.size())
+            .mapToObj(peer -> peers.getArray(peer, new JsonArray()))
+            .map(
+                it ->
+                    new NodeState.Peer(
+                        new NodeId(it.getString(0, "")), it.getLong(1), it.getLong(2)))
+            .toList();
   }
 
   private static NodeId id(JsonObject json, String field) {

@@ -37,6 +37,21 @@ public record MessageSummary(Kind kind, long id, long term, @Nullable Detail det
   /// The indexes of the entries in a message.
   public record Range(long first, long last) implements Detail {}
 
+  /// The arguments of AppendEntries in Figure 2 of the paper, without the data of the entries.
+  ///
+  /// @param last the index of the last entry
+  /// @param commit the leader's commit index
+  public record Append(EntryId previous, long last, long commit) implements Detail {}
+
+  /// The commit index in a heartbeat.
+  public record Commit(long index) implements Detail {}
+
+  /// The reason for which a follower rejects entries.
+  ///
+  /// @param previous the leader's entry before them, which the follower lacks
+  /// @param conflict the term of the follower's own entry at that index; 0 if it has none
+  public record Rejection(EntryId previous, long conflict) implements Detail {}
+
   /// The last entry of a candidate.
   public record Candidate(EntryId last) implements Detail {}
 
@@ -48,29 +63,38 @@ public record MessageSummary(Kind kind, long id, long term, @Nullable Detail det
 
   /// The summary of a message; null if it is left out.
   ///
-  /// @param because the reason of a refused vote, or null
-  static @Nullable MessageSummary of(Message message, @Nullable VoteRefusal because) {
+  /// @param reason the details of a refused vote or a rejection, which only its sender knows; or
+  ///   null
+  static @Nullable MessageSummary of(Message message, @Nullable Detail reason) {
     return switch (message) {
-      case Message.Heartbeat it -> new MessageSummary(Kind.HEARTBEAT, it.round(), it.term(), null);
+      case Message.Heartbeat it ->
+          new MessageSummary(Kind.HEARTBEAT, it.round(), it.term(), new Commit(it.commitIndex()));
       case Message.AppendEntries it ->
           new MessageSummary(
               Kind.ENTRIES,
               it.lastMatch(),
               it.term(),
-              new Range(it.previous().index() + 1, it.lastMatch()));
+              new Append(it.previous(), it.lastMatch(), it.commitIndex()));
       case Message.AppendAccepted it ->
           new MessageSummary(Kind.ACCEPTED, it.heldIndex(), it.term(), null);
       case Message.AppendRejected it ->
-          new MessageSummary(Kind.REJECTED, it.previous().index(), it.term(), null);
+          new MessageSummary(Kind.REJECTED, it.previous().index(), it.term(), reason);
       case Message.RequestPreVote it ->
           new MessageSummary(Kind.PRE_VOTE_REQUEST, it.term(), it.term(), new Candidate(it.last()));
       case Message.PreVoteReply it ->
           new MessageSummary(
-              Kind.PRE_VOTE, it.askedTerm(), it.term(), new Vote(it.granted(), because));
+              Kind.PRE_VOTE,
+              it.askedTerm(),
+              it.term(),
+              reason == null ? new Vote(it.granted(), null) : reason);
       case Message.RequestVote it ->
           new MessageSummary(Kind.VOTE_REQUEST, it.term(), it.term(), new Candidate(it.last()));
       case Message.VoteReply it ->
-          new MessageSummary(Kind.VOTE, it.term(), it.term(), new Vote(it.granted(), because));
+          new MessageSummary(
+              Kind.VOTE,
+              it.term(),
+              it.term(),
+              reason == null ? new Vote(it.granted(), null) : reason);
       case Message.TimeoutNow it -> new MessageSummary(Kind.TRANSFER, it.term(), it.term(), null);
       case Message.InstallSnapshot it ->
           new MessageSummary(Kind.SNAPSHOT, it.chunk().position(), it.term(), null);

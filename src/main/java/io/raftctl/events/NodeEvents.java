@@ -162,7 +162,14 @@ public final class NodeEvents {
     return raft.commitIndex() != reported.commit()
         || raft.last().index() != reported.last()
         || running.applier().applied().index() != reported.applied()
-        || raft.snapshotIndex() != reported.snapshot();
+        || raft.snapshotIndex() != reported.snapshot()
+        || !peers(raft).equals(reported.peers());
+  }
+
+  private static List<NodeState.Peer> peers(Raft raft) {
+    return raft.matchIndexes().entrySet().stream()
+        .map(it -> new NodeState.Peer(it.getKey(), raft.nextIndex(it.getKey()), it.getValue()))
+        .toList();
   }
 
   private void reportState(NodeLoop running, long nowMicros) {
@@ -185,7 +192,7 @@ public final class NodeEvents {
   ///
   /// @return whether it was reported
   public boolean sends(long nowMicros, Message message) {
-    MessageSummary summary = MessageSummary.of(message, refusal(message));
+    MessageSummary summary = MessageSummary.of(message, reason(message));
     if (summary == null) {
       return false;
     }
@@ -219,13 +226,27 @@ public final class NodeEvents {
         || (message instanceof Message.PreVoteReply promise && !promise.granted());
   }
 
-  private @Nullable VoteRefusal refusal(Message message) {
+  /// Why the node has just refused a vote or rejected entries; null for other messages.
+  private MessageSummary.@Nullable Detail reason(Message message) {
+    if (loop != null && message instanceof Message.AppendRejected rejected) {
+      return rejection(rejected.previous(), loop.raft());
+    }
     if (loop == null || !refuses(message)) {
       return null;
     }
     Message.FromCandidate request =
         (message instanceof Message.VoteReply ? voteRequests : preVoteRequests).get(message.to());
-    return request == null ? null : VoteRefusal.of(request, loop.raft());
+    return request == null
+        ? null
+        : new MessageSummary.Vote(false, VoteRefusal.of(request, loop.raft()));
+  }
+
+  private static MessageSummary.Rejection rejection(EntryId previous, Raft raft) {
+    long index = previous.index();
+    long own =
+        index < raft.firstIndex() || index > raft.last().index() ? 0 : raft.idAt(index).term();
+    // A later message of the same turn may have brought the entry.
+    return new MessageSummary.Rejection(previous, own == previous.term() ? 0 : own);
   }
 
   private void report(long nowMicros, @Nullable Occurrence what, @Nullable NodeState now) {
@@ -250,6 +271,7 @@ public final class NodeEvents {
         raft.commitIndex(),
         running.applier().applied().index(),
         raft.snapshotIndex(),
+        peers(raft),
         false,
         obstacle(running),
         List.copyOf(members.voters()),

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///   before the log are in a snapshot
 /// @param last the index of the last entry
 /// @param snapshot the last index in the newest snapshot, or 0
+/// @param peers a leader's indexes for the other members; empty in other roles
 /// @param unrecorded whether `log`, the indexes and the timeout may have changed after this state
 ///   without an event. Real nodes report them only to readers
 /// @param obstacle the reason why this node takes no writes, or null
@@ -39,6 +40,7 @@ public record NodeState(
     long commit,
     long applied,
     long snapshot,
+    List<Peer> peers,
     boolean unrecorded,
     @Nullable Obstacle obstacle,
     List<NodeId> voters,
@@ -63,6 +65,7 @@ public record NodeState(
           0,
           0,
           0,
+          List.of(),
           false,
           null,
           List.of(),
@@ -76,6 +79,9 @@ public record NodeState(
   public record Timeout(long dueMicros, long wholeMicros) {
     static final Timeout NONE = new Timeout(0, 0);
   }
+
+  /// The state that a leader keeps for a follower, as in Figure 2 of the paper.
+  public record Peer(NodeId node, long nextIndex, long matchIndex) {}
 
   /// Whether the process runs and is not paused.
   public boolean answers() {
@@ -137,6 +143,7 @@ public record NodeState(
         commit,
         applied,
         snapshot,
+        peers,
         unrecorded,
         obstacle,
         voters,

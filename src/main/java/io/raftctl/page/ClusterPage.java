@@ -26,6 +26,7 @@ public final class ClusterPage implements Consumer<Event> {
           "cluster/stage.js",
           "cluster/logs.js",
           "cluster/card.js",
+          "cluster/messages.js",
           "cluster/timeline.js",
           "cluster/player.js",
           "cluster/live.js",

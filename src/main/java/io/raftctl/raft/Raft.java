@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -489,5 +490,10 @@ public final class Raft {
     Map<NodeId, Long> matches = new TreeMap<>();
     leader.peers.forEach((peer, progress) -> matches.put(peer, progress.matchIndex()));
     return matches;
+  }
+
+  /// The next entry that this leader sends to a peer of [#matchIndexes].
+  public long nextIndex(NodeId peer) {
+    return Objects.requireNonNull(((Role.Leader) state.role).peers.get(peer)).nextIndex();
   }
 }

@@ -54,6 +54,8 @@ class ExplainCommandTest {
           --at 0.500000 | Node 1 still acts as the leader of term 2, but it can commit nothing.
           leader --at 700ms | Node 1 stops leading, because no majority has answered it
           leader --at 1s | Node 3: leader in term 3
+          leader --at 1s | For nodes 4 and 5, nextIndex is 5 and matchIndex is 4.
+          index 4 | A no-op is an entry without a command.
           index 4 --at 500ms | It is not committed: 2 of 5 nodes have it, and 3 are needed.
           index 4 --at 1s | Node 3 leads, and does not have it.
           index 4 | Node 2 replaces entry 4 of term 2 (x=minority) with the leader’s entry.
@@ -115,6 +117,7 @@ class ExplainCommandTest {
     assertThat(explanation.getArray("sentences").getObject(0))
         .containsEntry("text", "It is committed, so no other entry can ever replace it.")
         .containsEntry("rule", "Every later leader has all committed entries: Raft §5.4");
+    assertThat(json.getArray("words").getString(0)).startsWith("A configuration is an entry");
     assertThat(json.getLong("at")).isGreaterThan(2_000_000);
     assertThat(json.getArray("events").getObject(0).getLong("at")).isPositive();
   }

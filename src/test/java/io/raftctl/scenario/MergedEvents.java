@@ -39,7 +39,9 @@ final class MergedEvents extends RunEvents {
       JsonObject json = format.of(event);
       ordered &= json.getLong("at") >= atMicros;
       atMicros = json.getLong("at");
-      parsed &= Objects.equals(parser.parse(json).now(), event.now());
+      Event read = parser.parse(json);
+      parsed &= Objects.equals(read.now(), event.now());
+      parsed &= !(event.what() instanceof Event.Sends sent) || sent.equals(read.what());
       if (json.has("now")) {
         nodes
             .computeIfAbsent(json.getString("node"), _ -> new JsonObject())
@@ -107,10 +109,17 @@ final class MergedEvents extends RunEvents {
                 .map(NodeId::value)
                 .toList()
                 .equals(node.getArray("voters"))
+            && peers(raft).equals(node.getArray("peers"))
             && hasTerms(node.getArray("log"), raft);
     if (!same && differences.size() < DIFFERENCES_MAX) {
       differences.add("%s, %s of term %d: %s".formatted(id, raft.role(), raft.term(), node));
     }
+  }
+
+  private static List<?> peers(Raft raft) {
+    return raft.matchIndexes().entrySet().stream()
+        .map(it -> List.of(it.getKey().value(), raft.nextIndex(it.getKey()), it.getValue()))
+        .toList();
   }
 
   private static boolean isNode(JsonObject node, String field, NodeId expected) {
@@ -139,7 +148,7 @@ final class MergedEvents extends RunEvents {
     return fold.ordered;
   }
 
-  /// Whether [EventParser] gives the same states.
+  /// Whether [EventParser] gives the same states and sent messages.
   boolean parsed() {
     return fold.parsed;
   }

@@ -19,7 +19,7 @@ record RecordedEvent(long atMicros, boolean isRare, boolean hasState, String tex
 
   /// The fields of a node's state that change often, with commands and heartbeats.
   private static final Set<String> PROGRESS =
-      Set.of("due", "wait", "log", "last", "commit", "applied", "snapshot");
+      Set.of("due", "wait", "log", "last", "commit", "applied", "snapshot", "peers");
 
   static RecordedEvent of(JsonObject event) {
     String what = event.getString("what");

@@ -12,11 +12,13 @@ import io.raftctl.page.explanation.ExplainedRun;
 import io.raftctl.page.explanation.Explanation;
 import io.raftctl.page.explanation.Moment;
 import io.raftctl.page.explanation.Sentence;
+import io.raftctl.page.explanation.Texts;
 import io.raftctl.raft.NodeId;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -97,8 +99,11 @@ final class Printer {
   }
 
   void print(List<Explanation> explanations, List<Moment> events) {
+    List<String> meanings = meanings(explanations, events);
     if (report.json()) {
-      report.line(json(explanations, events));
+      JsonObject json = json(explanations, events);
+      json.put("words", new JsonArray(meanings));
+      report.line(json);
       return;
     }
     for (Explanation explanation : explanations) {
@@ -110,6 +115,21 @@ final class Printer {
       report.line("Last events:");
       events.forEach(it -> line("  " + time.apply(it.atMicros()) + "  ", it.sentence()));
     }
+    if (!meanings.isEmpty()) {
+      report.line("");
+      report.line("Words:");
+      meanings.forEach(it -> report.line("  " + it));
+    }
+  }
+
+  private static List<String> meanings(List<Explanation> explanations, List<Moment> events) {
+    StringJoiner text = new StringJoiner(" ");
+    for (Explanation explanation : explanations) {
+      text.add(explanation.title());
+      explanation.sentences().forEach(it -> text.add(it.text()));
+    }
+    events.forEach(it -> text.add(it.sentence().text()));
+    return Texts.meanings(text.toString());
   }
 
   /// The last events. Of several events with the same sentence, only the last one is shown: a

@@ -6,8 +6,10 @@ import io.raftctl.events.NodeState;
 import io.raftctl.events.Obstacle;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The role of a node, the time until it acts, its vote and its log. `card.js` says the same.
 final class AboutNode {
@@ -42,9 +44,29 @@ final class AboutNode {
               node.last() == 0 ? "log.empty" : node.commit() == 0 ? "log" : "log.committed",
               Map.of("last", node.last(), "commit", node.commit(), "applied", node.applied())));
     }
+    if (node.answers() && !node.unrecorded()) {
+      sentences.addAll(peers(node));
+    }
     Map<String, ?> title =
         Map.of("node", id, "state", isUnreached ? "not reached" : state, "term", node.term());
     return new Explanation(say(node.answers() ? "node.term" : "node", title).text(), sentences);
+  }
+
+  /// A sentence for each group of followers for which a leader has the same indexes.
+  private static List<Sentence> peers(NodeState leader) {
+    Map<Map<String, Long>, List<NodeId>> groups = new LinkedHashMap<>();
+    for (NodeState.Peer peer : leader.peers()) {
+      Map<String, Long> indexes = Map.of("next", peer.nextIndex(), "match", peer.matchIndex());
+      groups.computeIfAbsent(indexes, _ -> new ArrayList<>()).add(peer.node());
+    }
+    List<Sentence> sentences = new ArrayList<>();
+    groups.forEach(
+        (indexes, nodes) -> {
+          Map<String, Object> values = new TreeMap<>(indexes);
+          values.put("nodes", nodes);
+          sentences.add(say("node.peers", values));
+        });
+    return sentences;
   }
 
   private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {

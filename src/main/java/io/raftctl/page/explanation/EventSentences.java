@@ -6,6 +6,7 @@ import io.raftctl.events.Event;
 import io.raftctl.events.Event.Conclusion;
 import io.raftctl.events.MessageSummary;
 import io.raftctl.events.MessageSummary.Range;
+import io.raftctl.events.MessageSummary.Rejection;
 import io.raftctl.events.MessageSummary.Vote;
 import io.raftctl.events.NodeState;
 import io.raftctl.events.VoteRefusal;
@@ -118,10 +119,22 @@ final class EventSentences {
               ? say("repair", Map.of("node", node, "to", to, "entries", Texts.range(first, last)))
                   .about(first, last)
               : null;
+      case REJECTED -> rejection(node, to, message);
       case VOTE, PRE_VOTE ->
           message.detail() instanceof Vote vote ? vote(node, to, message, vote) : null;
       default -> null;
     };
+  }
+
+  /// The id of a rejection is the index of the entry that the follower lacks.
+  private static Sentence rejection(NodeId node, NodeId to, MessageSummary message) {
+    long index = message.id();
+    Map<String, Object> values = new TreeMap<>(Map.of("node", node, "to", to, "index", index));
+    if (message.detail() instanceof Rejection(EntryId previous, long conflict) && conflict > 0) {
+      values.putAll(Map.of("conflict", conflict, "expected", previous.term()));
+      return say("rejects.conflict", values).about(index, index);
+    }
+    return say("rejects", values).about(index, index);
   }
 
   private static @Nullable Sentence vote(
@@ -203,22 +216,26 @@ final class EventSentences {
     };
   }
 
-  /// The sentence for an installed snapshot or for replaced entries; null for other changes of the
-  /// log. Only uncommitted entries can be replaced.
+  /// The sentence for an installed snapshot, or for replaced or deleted entries; null for other
+  /// changes of the log. Only uncommitted entries can be replaced.
   private @Nullable Sentence log(NodeId node, NodeState was, NodeState now) {
     if (now.snapshot() > was.last() && !was.unrecorded()) {
       return say("installs", Map.of("node", node, "index", now.snapshot()));
     }
-    if (now.log().equals(was.log())) {
-      return null;
-    }
-    for (long index = was.commit() + 1; index <= was.last(); index++) {
+    boolean hasOtherTerms = !now.log().equals(was.log());
+    for (long index = was.commit() + 1; hasOtherTerms && index <= was.last(); index++) {
       long old = was.termAt(index);
       long other = now.termAt(index);
       if (other != 0 && other != old) {
         String entry = entry(new EntryId(old, index));
         return say("replaces", Map.of("node", node, "entry", entry)).about(index, was.last());
       }
+    }
+    // The last index of a leader may be derived from its followers, and a restart loses entries.
+    if (now.last() < was.last() && was.up() && !was.unrecorded() && !was.role().equals("leader")) {
+      long first = now.last() + 1;
+      return say("deletes", Map.of("node", node, "entries", Texts.range(first, was.last())))
+          .about(first, was.last());
     }
     return null;
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In a text, `{x}` stands for a value, or for nodes by their ids. `{x|is|are}` stands for `is` if
 /// `x` is the number 1 or a single node, and otherwise for `are`.
-final class Texts {
+public final class Texts {
   private static final Pattern PLACE = Pattern.compile("\\{(\\w+)(?:\\|([^|}]*)\\|([^|}]*))?\\}");
 
   /// `"a b"` is one word of a command.
@@ -62,6 +62,12 @@ final class Texts {
 
   static Sentence say(String name) {
     return say(name, Map.of());
+  }
+
+  /// The explanations of the words in a text that a reader of the paper may not know.
+  public static List<String> meanings(String text) {
+    JsonObject words = ALL.getObject("words");
+    return words.keySet().stream().filter(text::contains).map(words::getString).toList();
   }
 
   static String upper(String text) {

@@ -1,6 +1,11 @@
 // ---- What a reader can do to a running cluster: write, cut links, and end processes ----
 
-const acting = {last: null, from: null, calls: 0}; // The node that was broken last; the first end of a link that is to be cut.
+const acting = {
+  last: null, // The node that was broken last.
+  from: null, // The first end of a link that is to be cut.
+  calls: 0,
+  writes: [], // Those that wait for an answer, and those that are in a log but were not acknowledged.
+};
 
 /** Sends a request. The answer has `failed` if it was not done. */
 async function post(path, body) {
@@ -99,51 +104,55 @@ const ENDS = {
 const newRequestId = () =>
   [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, 0)).join('') + '-1';
 
-/** The codes of errors after which nothing was changed, and a retry may help. */
-const RETRIED = ['not-leader', 'unavailable'];
-
-/**
- * Sends a command to one node, or else to the leader. If no node takes it, the page tries again until the time is over, as
- * other clients do. With `since`, it also tries again after an unknown outcome: the cluster applies a request once. A later
- * refusal says nothing about the earlier tries, unless the request was cancelled.
- */
-async function send(body, only) {
-  const end = performance.now() + data.timeoutMillis;
-  let unknown = null;
-  while (true) {
-    const node = only ?? summaryOf(joinedOnly(run.head)).leader,
-      timeoutMillis = Math.round(end - performance.now()),
-      answer = await post('/v1/submit' + (node ? '?node=' + node.id : ''), {...body, timeoutMillis});
-    if (answer.code === 'indeterminate') unknown = answer;
-    const again = RETRIED.includes(answer.code) || (answer === unknown && body.since);
-    if (only || !again || end - performance.now() < 1000)
-      return unknown && answer.failed && answer.code !== 'cancelled' ? unknown : answer;
-    await new Promise(resolve => setTimeout(resolve, 250));
-  }
-}
-
-/** Writes to the chosen node if it acts as the leader, or else to the leader. */
+/** Sends a command once, to one node. Another client would try again elsewhere, and so hide what this node does with it. */
 async function submit(command) {
-  const {nodes, committed} = run.head,
+  const node = subject().id,
     requestId = newRequestId(),
-    since = committed || undefined, // If no commit index is known, the node chooses one.
-    own = nodes[chosen?.slice(1)],
-    only = own?.up && own.role === 'leader' ? own : null,
-    call = ++acting.calls;
-  write(byId('answer'), '');
+    since = run.head.committed || undefined, // If no commit index is known, the node chooses one.
+    call = ++acting.calls,
+    sent = {node, command, entry: null, fate: null};
+  const tell = (name, values) => call === acting.calls && write(byId('answer'), say(name, {...sent, ...values}).text);
+  acting.writes.push(sent);
+  tell('write.waits');
   keys.l();
-  note({what: 'asks', call, command, ...(only && {node: only.id})});
-  const answer = await send({command, requestId, since}, only),
+  note({what: 'asks', call, command, node});
+  const answer = await post('/v1/submit?node=' + node, {command, requestId, since, timeoutMillis: data.timeoutMillis}),
     {failed, code, index, reply} = answer;
   const outcome = failed ? (ENDS[code] ?? 'refused') : 'done';
   if (outcome === 'unknown')
     answer.hint = `'raftctl outcome ${requestId}${since ? ' --since ' + since : ''}' tells whether it was applied`;
-  if (failed) write(byId('answer'), problem(answer));
+  if (code === 'not-leader') answer.hint = 'choose the leader and write again';
+  if (failed) tell('write.failed', {problem: problem(answer)});
   note(
     {what: 'finishes', call, outcome, reply},
     () => failed || run.committed >= index,
-    () => failed || write(byId('answer'), reply), // Not before the page shows that the entry is committed.
+    () => {
+      if (!failed) tell('write.answer', {reply}); // Not before the page shows that the entry is committed.
+      if (!failed || !sent.entry) acting.writes = acting.writes.filter(each => each !== sent);
+    },
   );
+}
+
+/** Notes the entry that a write of this page has become. An event has only the beginning of a long command. */
+function noteEntry({node, command, term, index}) {
+  const isSent = each => !each.entry && each.node === node && each.command.startsWith(command?.replace(/…$/, '')),
+    sent = acting.writes.find(isSent);
+  if (sent) sent.entry = {term, index};
+}
+
+/** Follows the entries of the last writes that were not acknowledged, until they are committed or replaced. */
+function drawFates() {
+  const lines = acting.writes
+    .filter(sent => sent.entry)
+    .slice(-2)
+    .map(sent => {
+      const {term, index} = sent.entry,
+        cluster = summaryOf(joinedOnly(run.head)),
+        winner = termAt({last: cluster.committed, log: cluster.terms}, index);
+      if (winner) sent.fate ??= say(winner === term ? 'entry.committed' : 'write.replaced');
+      return say('write.entry', {...sent, term, index, fate: (sent.fate ?? aboutCommit(term, index, cluster)).text}).text;
+    });
+  write(byId('fates'), lines.join('\n'));
 }
 
 function drawActs() {
@@ -153,8 +162,10 @@ function drawActs() {
   write(byId('whom'), acting.from ? `Node ${acting.from} and …` : `Node ${node.id}`);
   label('cut', isolated(node) ? 'Reconnect' : 'Cut off', 'B');
   label('kill', node.up ? 'Kill' : 'Start', 'K');
-  label('pause', node.up && node.paused ? 'Continue' : 'Pause', 'F');
+  label('pause', node.up && node.paused ? 'Resume node' : 'Pause node', 'F');
+  label('send', `Write to node ${node.id}`, 'W');
   byId('pause').disabled = !node.up;
+  drawFates();
 }
 
 function label(id, text, key) {

@@ -42,6 +42,7 @@ const blank = id => ({
   commit: 0,
   applied: 0,
   snapshot: 0,
+  peers: [], // Of a leader: [node, nextIndex, matchIndex] for each other member.
   unrecorded: false, // Whether the log, the indexes and the timeout may have changed after this state without an event.
   obstacle: null, // Why the node takes no writes: `disk`, `memory`, `damage`, `vote`, `program`, or `network` if it may run.
   voters: [],

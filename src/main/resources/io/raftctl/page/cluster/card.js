@@ -19,13 +19,15 @@ function drawCard(world, time, cluster) {
     .filter(said ? concerns : moment => moment !== shown && !moment.minor)
     .slice(-14)
     .reverse();
-  const {title, sentences} = said ?? {sentences: [shown ?? say('nothing')]},
-    [main, ...rest] = sentences.filter(it => it && it.kind !== 'note');
+  const {title, fields = [], sentences} = said ?? {sentences: [shown ?? say('nothing')]},
+    [main, ...rest] = sentences.filter(it => it && it.kind !== 'note'),
+    words = meanings([title, ...fields, main?.text, ...rest.map(it => it.text)].join(' '));
   const lines = [
     ['blockquote', !said && note?.text],
     ['h2', title],
+    ...fields.map(text => ['p', text, 'fields']),
     ['p', main?.text, 'main'],
-    ...[...rest.map(it => it.text), main?.rule].map(text => ['p', text, 'dim']),
+    ...[...rest.map(it => it.text), main?.rule, ...words].map(text => ['p', text, 'dim']),
   ].filter(([, text]) => text);
   drawLines(lines);
   drawStory(story);
@@ -87,11 +89,13 @@ function concerns({nodes, entries}) {
   return index ? entries?.[0] <= index && index <= entries[1] : nodes.some(id => chosen === 'n' + id);
 }
 
-/** The description of a node, an entry or a link: a title and sentences, the main one first. */
+/** The description of a node, an entry, a message or a link: a title and sentences, the main one first. */
 function about(world, time, cluster) {
   const node = world.nodes[chosen.slice(1)],
     entry = entryOf(chosen),
-    [, a, b] = /^l(.+) (.+)$/.exec(chosen) ?? [];
+    [, a, b] = /^l(.+) (.+)$/.exec(chosen) ?? [],
+    post = chosenPost();
+  if (post) return aboutPost(post);
   if (entry) return aboutEntry(entry, cluster);
   if (node) return aboutNode(node, time, cluster);
   return world.nodes[a] && world.nodes[b] ? aboutLink(world.nodes[a], world.nodes[b], time) : null;
@@ -125,8 +129,19 @@ function aboutNode(node, time, cluster) {
       node.unrecorded
         ? say('log.unrecorded')
         : (last || alive(node)) && say(!last ? 'log.empty' : commit ? 'log.committed' : 'log', {last, commit, applied}),
+      ...aboutPeers(node),
     ],
   };
+}
+
+/** The indexes that a leader has for its followers now; none for other nodes. */
+const peersOf = node => (node && alive(node) && !node.unrecorded ? node.peers : []);
+
+/** A sentence for each group of followers for which a leader has the same indexes. */
+function aboutPeers(node) {
+  const groups = {};
+  for (const [id, next, match] of peersOf(node)) (groups[[next, match]] ??= {next, match, nodes: []}).nodes.push(id);
+  return Object.values(groups).map(group => say('node.peers', group));
 }
 
 function aboutRole(node, time, {leader, voters}) {

@@ -99,6 +99,7 @@ async function reconnect() {
 function take(event) {
   addOwn(event.at);
   run.add(event);
+  if (event.what === 'appends') noteEntry(event);
   if (!player.time && player.follows) player.time = run.end;
 }
 

@@ -5,14 +5,14 @@ const entryOf = name => {
   return found && {term: +found[1], index: +found[2]};
 };
 
-/** The entries that are shown, as [first, last]: the newest ones, and the ends of logs and commits. The others are folded. */
-function columns(all, room = sizes.columns) {
-  const shown = new Set(
-    [entryOf(chosen)?.index, ...all.flatMap(node => [node.last, node.commit])]
-      .filter(index => index > 0)
-      .slice(0, room / 2),
-  );
-  for (let index = Math.max(0, ...all.map(node => node.last)); index > 0 && shown.size < room; index--)
+/**
+ * The entries that are shown, as [first, last]: the newest ones, the marked ones, and the ends of logs and commits. The others
+ * are folded.
+ */
+function columns(all, marked, room = sizes.columns) {
+  const wanted = new Set([entryOf(chosen)?.index, ...marked, ...all.flatMap(node => [node.last, node.commit])]),
+    shown = new Set([...wanted].filter(index => index > 0).slice(0, room / 2));
+  for (let index = Math.max(0, ...marked, ...all.map(node => node.last)); index > 0 && shown.size < room; index--)
     shown.add(index);
   const list = [...shown]
     .sort((a, b) => a - b)
@@ -25,18 +25,35 @@ function columns(all, room = sizes.columns) {
           ]
         : [[index, index]];
     });
-  return list.length > sizes.columns && room > 2 ? columns(all, room - 1) : list;
+  return list.length > sizes.columns && room > 2 ? columns(all, marked, room - 1) : list;
 }
 
-function drawLogs({all, leader}) {
+/** The most characters of a label with which all columns fit. A column has room for 5, and grows by half an em for each further one. */
+function labelLengthMax(rows) {
+  const longest = (rows[0] ?? []).map((_, n) => Math.max(...rows.flatMap(row => [row[n].says, row[n].old]).map(it => it?.length ?? 0))),
+    width = limit => longest.reduce((sum, length) => sum + (1.1 + Math.max(5, Math.min(length, limit)) / 2) * sizes.em + 5, 0);
+  let limit = 24;
+  while (limit > 5 && width(limit) > sizes.room) limit--;
+  return limit;
+}
+
+function drawLogs({all, leader}, time) {
   const table = byId('logs'),
-    list = columns(all),
+    peers = peersOf(all.find(node => chosen === 'n' + node.id)),
+    past = run.losses.slice(0, after(run.losses, time)),
+    losses = new Map(past.map(loss => [loss.was.id, loss])), // The last one of each node.
+    beyond = [...losses.values()].map(loss => loss.was.last).filter(index => all.every(node => node.last < index)),
+    list = columns(all, [...peers.flatMap(([, ...indexes]) => indexes), ...beyond]),
     nodes = [...all].sort((a, b) => inOrder(a.id, b.id)),
     unrecorded = nodes.filter(node => node.unrecorded).map(node => node.id);
   const key = JSON.stringify([
     list,
     chosen,
     leader?.id,
+    peers,
+    past.length,
+    player.predicts,
+    sizes.room,
     run.names.size, // Of old entries, the page gets the names later.
     nodes.map(node => [node.id, stateName(node), node.term, node.log, node.last, node.commit, node.applied, node.unrecorded]),
   ]);
@@ -46,21 +63,41 @@ function drawLogs({all, leader}) {
     {says: list.length ? 'Entry' : ''},
     ...list.map(([from, to]) => ({says: from === to ? from : '…', title: `${from} to ${to}`})),
   ];
-  const rows = nodes.map(node => [
-    {says: `Node ${node.id}`, note: stateName(node), on: 'n' + node.id, name: `node ${state(node)}`, term: node.term},
-    ...list.map(range => cellOf(node, range, leader)),
+  const entries = nodes.map(node =>
+      list.map(range => ({
+        ...cellOf(node, range, leader),
+        old: oldLabel(losses.get(node.id), node, range),
+        marks: indexMarks(peers, node, range),
+      })),
+    ),
+    limit = labelLengthMax(entries),
+    fitted = (text = '') => (text.length > limit ? text.slice(0, limit - 1) + '…' : text);
+  const rows = nodes.map((node, i) => [
+    {
+      says: `Node ${node.id}`,
+      note: stateName(node),
+      on: 'n' + node.id,
+      name: `node ${state(node)}`,
+      term: node.term,
+      title: meanings(state(node)).join(),
+      marks: indexMarks(peers, node, [0, 0]) && 'matchIndex 0',
+    },
+    ...entries[i].map(cell => ({...cell, says: fitted(cell.says), old: fitted(cell.old)})),
   ]);
+  set(table, {class: peers.length ? 'marked' : ''});
   [head, ...rows].forEach((cells, i) => {
     const row = table.rows[i] ?? table.insertRow();
     cells.forEach((cell, n) => {
       const made = row.cells[n] ?? row.appendChild(document.createElement(i && n ? 'td' : 'th')); // Kept, so that it keeps the focus.
-      if (!made.firstChild) made.append(document.createElement('span'), document.createElement('small'));
+      if (!made.firstChild) made.append(...['span', 'small', 'del'].map(name => document.createElement(name)));
       write(made.firstChild, String(cell.says ?? ''));
-      write(made.lastChild, String(cell.note ?? ''));
+      write(made.children[1], String(cell.note ?? ''));
+      write(made.lastChild, cell.old ?? '');
       set(made, {
         class: cell.name ?? '',
         title: cell.title ?? '',
         'data-on': cell.on ?? '',
+        'data-marks': cell.marks ?? '',
         tabindex: i === 1 && n === 0 ? 0 : -1,
         ...(n ? {} : {scope: 'row'}),
         style: cell.term === undefined ? '' : `--term:${colour(cell.term)};--ink:${ink(cell.term)};${cell.runs ?? ''}`,
@@ -74,9 +111,35 @@ function drawLogs({all, leader}) {
     unrecorded.length
       ? say('logs.unrecorded', {nodes: unrecorded}).text
       : list.length
-      ? 'Filled: the node knows that the entry is committed. Struck out: the leader has another entry here. The small number is the term.'
-      : 'The logs are empty. The first leader writes the first entry.',
+        ? legend(entries.flat())
+        : 'The logs are empty. The first leader writes the first entry.',
   );
+}
+
+/** The meanings of the signs that these cells have. */
+const legend = cells =>
+  [
+    'Filled: the node knows that the entry is committed.',
+    cells.some(cell => cell.name?.includes('rival')) && 'Struck out: the leader has another entry here.',
+    cells.some(cell => cell.old) && 'Red tag: the entry that was here before.',
+    'The small number is the term.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+/** The names of the leader's indexes for a follower that lie in a column. */
+function indexMarks(peers, node, [from, to]) {
+  const [, next, match] = peers.find(([id]) => id === node.id) ?? [];
+  const marks = Object.entries({matchIndex: match, nextIndex: next}).filter(([, index]) => from <= index && index <= to);
+  return marks.length > 1 ? 'both' : marks[0]?.[0];
+}
+
+const labelOf = name => (name === 'configuration' ? 'config' : brief(name));
+
+/** The label of the entry that a node has lost at an index, unless it has that entry again. */
+function oldLabel(loss, node, [from, to]) {
+  const term = loss && from === to && to >= loss.entries[0] && termAt(loss.was, to);
+  return term && term !== termAt(node, to) ? labelOf(run.names.get(term + '.' + to) ?? `term ${term}`) : undefined;
 }
 
 function cellOf(node, [from, end], leader) {
@@ -94,18 +157,18 @@ function cellOf(node, [from, end], leader) {
   const name = run.names.get(term + '.' + to) ?? '·',
     known = to <= node.commit,
     on = `e${term}.${to}`;
-  const rival = !known && leader && leader.last >= to && termAt(leader, to) !== term,
-    says = from < to ? '×' + shortCount(to - from + 1) : name === 'configuration' ? 'nodes' : brief(name);
+  const rival = !player.predicts && !known && leader && leader.last >= to && termAt(leader, to) !== term,
+    says = from < to ? '×' + shortCount(to - from + 1) : labelOf(name);
   const terms = node.log
     .filter(([first], i) => first <= to && (node.log[i + 1]?.[0] ?? to + 1) > from)
     .map(([, each]) => each);
   return {
     on,
     term,
-    says: says.length > 5 ? says.slice(0, 4) + '…' : says,
+    says,
     note: term,
     runs: `--runs:linear-gradient(90deg,${terms.map((each, i) => `${colour(each)} ${(100 * i) / terms.length}% ${(100 * (i + 1)) / terms.length}%`)})`,
-    title: `Entry ${to} of term ${term}: ${name}${known ? ', committed' : rival ? ', will be replaced by the leader’s entry' : ', not committed'}`,
+    title: `Entry ${to} of term ${term}: ${name}${known ? ', committed' : rival ? ', will be replaced by the leader’s entry' : ', not committed'}${meanings(name).map(it => '\n' + it)}`,
     name: [
       known ? 'committed' : 'held',
       known && to > node.applied && 'waiting',

@@ -3,7 +3,16 @@
 /** The speeds besides 'auto': seconds of the run for each second. */
 const RATES = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2, 5, 20, 100];
 
-const player = {time: 0, rate: 1, playing: !still, follows: false, shown: null, dirty: true};
+const player = {
+  time: 0,
+  rate: 1,
+  playing: !still,
+  follows: false,
+  shown: null, // The event of the caption.
+  read: 0, // The time for which the caption has been shown, in microseconds.
+  predicts: false, // Whether the reader is asked what will happen. Then the logs do not foretell it.
+  dirty: true,
+};
 let run = new Run(),
   pace = new Pace(run),
   chosen = null,
@@ -37,12 +46,12 @@ function draw(passed) {
   drawStage(world, player.time, cluster, passed);
   if (!player.playing || ++frames % 4 === 0) {
     // Nobody reads faster than that.
-    drawLogs(cluster);
+    drawLogs(cluster, player.time);
     drawCard(world, player.time, cluster);
   }
   drawLine(world, player.time);
   write(byId('clock'), player.follows ? clock(player.time) : `${clock(player.time)} of ${clock(run.end)}`);
-  write(byId('play'), player.playing ? 'Pause' : 'Play');
+  write(byId('play'), player.playing ? 'Stop' : 'Play');
   set(byId('live'), {'aria-pressed': player.follows});
   drawActs();
 }
@@ -56,10 +65,11 @@ function frame(now) {
     player.time =
       behind > 2e6 ? run.end : Math.min(run.end, player.time + Math.max(0, passed * 1000 + (behind - 15e4) * 0.05));
   } else if (player.playing) advance(passed * 1000);
+  if (player.playing && player.rate !== 'auto') renewCaption(passed * 1000);
   // The page of a running cluster forgets events after an hour.
   if (player.time < run.begin) Object.assign(player, {time: run.begin, shown: null, dirty: true});
   if (player.playing && player.time >= run.end && !player.follows)
-    Object.assign(player, {playing: source.live, follows: source.live, dirty: true});
+    Object.assign(player, {playing: source.live, follows: source.live, shown: null, dirty: true});
   if (player.playing || player.dirty || stage.moving) {
     player.dirty = false;
     draw(passed);
@@ -71,9 +81,35 @@ function frame(now) {
 const watched = time => (player.rate === 'auto' ? pace.played(time) : time / player.rate);
 const momentAt = micros => (player.rate === 'auto' ? pace.at(micros) : micros * player.rate);
 
-/** Lets so many microseconds of real time pass. */
+/** The time that is left to read a caption at 200 words a minute, in microseconds. A chosen element hides the caption. */
+const unread = moment => (moment && !chosen ? moment.text.split(' ').length * 3e5 - player.read : 0);
+
+/** The index of the event that the player has stopped at; -1 if it is between events. Several events may have one time. */
+const shownIndex = () => (player.shown?.at === player.time ? run.moments.indexOf(player.shown) : -1);
+
+/** Lets so many microseconds of real time pass. "Follow messages" slows down, so that the next event waits for the reader. */
 function advance(micros) {
-  player.time = Math.min(run.end, momentAt(watched(player.time) + micros));
+  const now = watched(player.time);
+  if (player.rate !== 'auto') {
+    player.time = Math.min(run.end, momentAt(now + micros));
+    return;
+  }
+  const index = shownIndex() + 1 || after(run.moments, player.time),
+    next = run.moments[index],
+    end = next?.at ?? run.end,
+    way = watched(end) - now,
+    takes = Math.max(way, unread(run.moments[index - 1]));
+  player.read += micros;
+  if (micros >= takes) Object.assign(player, {time: end, shown: next, read: 0});
+  else player.time = Math.max(player.time, momentAt(now + (micros * way) / takes));
+}
+
+/** At a constant speed the run cannot wait. A caption then stays until it is read, or until a fault, above the newer events. */
+function renewCaption(micros) {
+  const newest = run.moments[after(run.moments, player.time) - 1];
+  player.read += micros;
+  if (newest && newest !== player.shown && (unread(player.shown) <= 0 || ['cut', 'fault'].includes(newest.kind)))
+    Object.assign(player, {shown: newest, read: 0});
 }
 
 /**
@@ -86,6 +122,7 @@ function jump(time, more = {}) {
     playing: false,
     follows: false,
     shown: null,
+    read: 0,
     dirty: true,
     ...more,
   });
@@ -109,7 +146,7 @@ function choose(name) {
 
 /** Goes to the next or the previous event of a kind. Events at the same time come one after the other. */
 function step(way, kind) {
-  let i = player.shown ? run.moments.indexOf(player.shown) + way : after(run.moments, player.time) - (way < 0);
+  let i = shownIndex() >= 0 ? shownIndex() + way : after(run.moments, player.time) - (way < 0);
   while (kind && run.moments[i] && run.moments[i].kind !== kind) i += way;
   if (run.moments[i]) jump(run.moments[i].at, {shown: run.moments[i]});
 }
@@ -125,7 +162,7 @@ const keys = {
   // A recording begins again after its end. The end of a live run is the present.
   ' ': () => {
     const ended = !source.live && player.time >= run.end;
-    jump(ended ? run.begin : player.time, {playing: !player.playing});
+    jump(ended ? run.begin : player.time, {playing: !player.playing, shown: ended ? null : player.shown});
   },
   ArrowRight: () => step(1),
   ArrowLeft: () => step(-1),
@@ -135,6 +172,8 @@ const keys = {
   E: () => step(-1, 'leader'),
   c: () => step(1, 'commit'),
   C: () => step(-1, 'commit'),
+  m: () => stepToRequest(1),
+  M: () => stepToRequest(-1),
   '+': () => zoom(0.5),
   '-': () => zoom(2),
   Escape: () => choose(null),
@@ -189,6 +228,8 @@ addEventListener('click', ({target}) => {
   else if (on?.[0] === 'l' && data.faults) toggleLink(...on.slice(1).split(' '));
   else if (on || (chosen && target.id === 'scene')) choose(on || null);
 });
+// A message stops under the pointer. Otherwise it would be gone before the click ends.
+byId('post').onpointerdown = () => jump(player.time);
 function scrub({clientX}) {
   const x = clientX - byId('line').getBoundingClientRect().left;
   jump(axis().at(view.from + ((x - view.left) / view.width) * view.shown));
@@ -230,6 +271,7 @@ function measure() {
     em,
     scene: byId('scene').getBoundingClientRect(),
     width: byId('line').clientWidth,
+    room,
     columns: Math.max(2, Math.floor(room / (3.6 * em + 5))),
   });
   player.dirty = true;

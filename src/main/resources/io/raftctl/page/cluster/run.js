@@ -13,6 +13,7 @@ class Run {
   names = new Map(); // 'term.index': the content of the entry. Term and index name the same entry on all nodes.
   posts = []; // Messages, in the order in which they were sent.
   moments = []; // Events with a sentence.
+  losses = []; // The moments at which a node has replaced or deleted entries.
   notes = []; // Explanations by the author of a script.
   calls = []; // Requests of clients.
   joined = new Set(); // The nodes that have ever known the members of the cluster.
@@ -21,6 +22,7 @@ class Run {
   committed = 0; // The last entry that any leader has committed.
   longest = 1; // The longest timeout of any node. A full ring stands for it on all nodes.
   #open = new Map(); // The messages on their way, by sender, receiver, kind and id.
+  #arrived = {}; // By sender and receiver: the last requests that have arrived.
   #apart = ''; // The links that are cut, in words.
   #near = null; // The result of the last call of `worldAt`, from which the next one continues.
 
@@ -58,11 +60,14 @@ class Run {
     if (what === 'says') this.notes.push(event);
     if (this.faults.at(-1)?.missing) this.faults.at(-1).end ??= at;
     if (what === 'gap' && !node) this.#miss(at);
-    if (['sends', 'receives', 'loses'].includes(what)) this.#post(event);
+    if (['sends', 'receives', 'loses'].includes(what)) this.#post(event, was);
     this.longest = Math.max(this.longest, now.wait ?? 0);
     fold(this.head, event);
     const told = explain(event, was, this);
     if (told) this.moments.push({at, nodes: [node, event.to], ...told});
+    // A leader may step down and replace entries in one event, whose sentence is about the first.
+    const loss = told?.kind === 'leader' ? explainLog(node, was, this.head.nodes[node], this) : told;
+    if (loss?.was) this.losses.push({at, ...loss});
     if (event.now) this.#change(event, was);
   }
 
@@ -81,17 +86,25 @@ class Run {
     this.faults.push({at, end: null, text: 'not recorded', missing: true});
   }
 
-  /** Pairs the two ends of a message. */
-  #post(event) {
+  /** Pairs the two ends of a message, and a reply with its request. A request keeps `found`, its receiver before the arrival. */
+  #post(event, was) {
     const key = [event.from ?? event.node, event.to ?? event.node, event.message, event.id].join();
     if (event.what === 'sends') {
       this.posts.push({...event, end: null, lost: false});
       if (!this.#open.has(key)) this.#open.set(key, []);
       this.#open.get(key).push(this.posts.at(-1));
+      const reply = this.posts.at(-1),
+        request = this.#arrived[[event.to, event.node]]?.findLast(each => !each.reply && isReplyTo(each, reply));
+      if (request) [request.reply, reply.request] = [reply, request];
       return;
     }
     const post = this.#open.get(key)?.shift();
     if (post) Object.assign(post, {end: event.at, lost: event.what === 'loses'});
+    if (post && !post.lost) post.found = was;
+    if (post?.found && post.message !== 'heartbeat') {
+      const link = [post.node, post.to];
+      this.#arrived[link] = [...(this.#arrived[link] ?? []).slice(-20), post];
+    }
     if (!this.#open.get(key)?.length) this.#open.delete(key);
   }
 
@@ -168,6 +181,7 @@ class Run {
     this.moments = this.moments.filter(
       ({at, kind}) => at >= detailed || (at >= since && !['entry', 'commit'].includes(kind)),
     );
+    this.losses = this.losses.filter(({at}) => at >= since);
     this.calls = this.calls.filter(ended);
     this.faults = this.faults.filter(ended);
     for (const [id, roles] of Object.entries(this.roles))

@@ -23,6 +23,9 @@ function say(name, values) {
   return {kind, minor, text: upper(phrase(name, values)), rule: TEXTS.rules[rule] ?? ''};
 }
 
+/** The explanations of the words in a text that a reader of the paper may not know. */
+const meanings = text => Object.entries(TEXTS.words).flatMap(([word, meaning]) => (text.includes(word) ? [meaning] : []));
+
 /** A command as it fits into a cell: `put x 3` becomes x=3. */
 function brief(command) {
   const [verb, key, ...values] = command.match(/"(\\[^\n]|[^"\\])*"|[^ \t\r\n]+/g) ?? [];
@@ -87,6 +90,10 @@ function explainMessage(event) {
   if (message === 'transfer') return say('transfer', event);
   if (message === 'snapshot') return id === 0 ? say('snapshot', event) : null;
   if (message === 'repair') return {...say('repair', {node, to, entries: range(...entries)}), entries};
+  if (message === 'rejected') {
+    const values = {...event, index: id, expected: event.previous?.[0]};
+    return {...say(event.conflict ? 'rejects.conflict' : 'rejects', values), entries: [id, id]};
+  }
   if (granted) return message === 'vote' ? say('vote', event) : null;
   if (granted === undefined) return null;
   const refuses = phrase('refuses.' + message, event);
@@ -124,15 +131,18 @@ function explainRole(node, was, is) {
   return say(begun ? 'deposed.term' : voters.includes(node) ? 'deposed.alone' : 'deposed.removed', {node, term});
 }
 
-/** Only entries that are not committed can be replaced. */
+/** Only entries that are not committed can be replaced. The sentence for lost entries has `was`, the node before. */
 function explainLog(node, was, is, run) {
   if (is.snapshot > was.last && !was.unrecorded) return say('installs', {node, index: is.snapshot});
   for (let index = was.commit + 1; is.log !== was.log && index <= was.last; index++) {
     const old = termAt(was, index),
       other = termAt(is, index);
     if (other && other !== old)
-      return {...say('replaces', {node, entry: entryName(run, old, index)}), entries: [index, was.last]};
+      return {...say('replaces', {node, entry: entryName(run, old, index)}), entries: [index, was.last], was};
   }
+  // The last index of a leader may be derived from its followers, and a restart loses entries.
+  if (is.last < was.last && was.up && !was.unrecorded && was.role !== 'leader')
+    return {...say('deletes', {node, entries: range(is.last + 1, was.last)}), entries: [is.last + 1, was.last], was};
   return null;
 }
 

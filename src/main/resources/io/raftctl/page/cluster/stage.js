@@ -124,6 +124,7 @@ function drawBody(node, time, size, {all, voters}, width) {
     const group = element(byId('bodies'), 'g', {'data-on': name, tabindex: 0, role: 'button'});
     stage.bodies.set(name, {
       group,
+      tip: element(group, 'title'),
       track: element(group, 'circle', {class: 'track'}),
       timer: element(group, 'circle', {class: 'timer', pathLength: 100, transform: 'rotate(-90)'}),
       shape: element(group, 'rect', {class: 'shape'}),
@@ -144,6 +145,7 @@ function drawBody(node, time, size, {all, voters}, width) {
     'aria-label': `Node ${node.id}, ${stateName(node)}, term ${node.term}`,
     'aria-pressed': chosen === name,
   });
+  write(body.tip, meanings(is).join());
   set(body.shape, {x: -half, y: -half, width: 2 * half, height: 2 * half, rx: half});
   set(body.track, {r: size + 7});
   set(body.timer, {r: size + 7, 'stroke-dasharray': `${100 * left} 100`});
@@ -199,11 +201,11 @@ function drawPosts(world, time, size) {
       end = Math.max(post.end === null ? 0 : watched(post.end), begin + fall / 3);
     const late = post.lost ? Math.max(0, now - end) / fall : 0;
     if (late > 1 || (!post.lost && now > end) || !stage.places[post.node] || !stage.places[post.to]) continue;
-    if (!stage.posts.has(post))
-      stage.posts.set(
-        post,
-        glyph(byId('post'), post, post.entries ? termAt(world.nodes[post.node], post.entries[1]) : post.term),
-      );
+    if (!stage.posts.has(post)) {
+      const mark = glyph(byId('post'), post, post.entries ? termAt(world.nodes[post.node], post.entries[1]) : post.term);
+      element(mark, 'circle', {r: post.message === 'heartbeat' ? 7 : 13, class: 'hit'});
+      stage.posts.set(post, mark);
+    }
     seen.add(post);
     const a = stage.places[post.node],
       b = stage.places[post.to],
@@ -216,6 +218,8 @@ function drawPosts(world, time, size) {
     set(stage.posts.get(post), {
       transform: `translate(${a.x + along * ux - 6 * uy} ${a.y + along * uy + 6 * ux + 16 * late * late})`,
       opacity: 1 - late,
+      'data-on': postName(post),
+      class: chosen === postName(post) ? 'chosen' : '',
     });
   }
   for (const [post, mark] of stage.posts)

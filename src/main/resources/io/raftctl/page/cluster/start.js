@@ -17,7 +17,7 @@ if (source.live) {
   if (data.rounds) addResults();
   pace = new Pace(run);
   Object.assign(player, {rate: startRate(), time: run.begin});
-  if (data.rounds) Object.assign(player, {rate: 1, time: data.marks[0]?.at ?? run.begin, playing: false});
+  if (data.rounds) Object.assign(player, {rate: 1, time: data.broken ? (data.marks[0]?.at ?? run.end) : run.end, playing: false});
 }
 byId('rate').append(
   ...(source.live ? [] : [new Option('Follow messages', 'auto')]),

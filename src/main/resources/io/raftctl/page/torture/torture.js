@@ -111,9 +111,11 @@ keys.n = () => toFault(1);
 keys.N = () => toFault(-1);
 
 const total = of => data.rounds.reduce((sum, round) => sum + round[of], 0);
+byId('sentence').before(byId('result')); // The verdict is the headline, above that of the moment.
+write(byId('verdict'), data.verdict);
 write(
-  byId('verdict'),
-  `${data.verdict} ${data.rounds.length} ${data.rounds.length === 1 ? 'round' : 'rounds'} passed, with ${total('acknowledged')} acknowledged commands.`,
+  byId('total'),
+  `${data.rounds.length} ${data.rounds.length === 1 ? 'round' : 'rounds'} passed, with ${total('acknowledged')} acknowledged commands.`,
 );
 set(byId('verdict'), {class: data.broken ? 'broken' : ''});
 function link(parent, text, time, name = text) {

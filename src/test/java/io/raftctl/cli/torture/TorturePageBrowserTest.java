@@ -105,7 +105,8 @@ class TorturePageBrowserTest {
           new TortureResult.Passed(),
           nodes());
       browser.awaitText("#verdict", "No acknowledged write was lost, and none was applied twice.");
-      browser.awaitText("#clock", "21.000 s of 30.000 s"); // The longest wait begins.
+      browser.awaitText("#clock", "30.000 s of 30.000 s");
+      assertThat(browser.run("return document.querySelector('h1').id")).isEqualTo("verdict");
       browser.awaitText("#sentence", "Both nodes are connected");
 
       click(browser, "#rounds [aria-label='Show the fault of round 1']");

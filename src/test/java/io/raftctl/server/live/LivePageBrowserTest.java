@@ -30,19 +30,25 @@ class LivePageBrowserTest {
       browser.awaitText("#answer", "OK");
 
       String leader = (String) browser.run("return subject().id");
-      browser.press(leader);
       browser.press("b");
       browser.awaitText("#sentence", "2 of 3 nodes are connected");
       submit(browser, "put x 2");
       browser.awaitText("#logs", "x=2");
+      browser.awaitText("#fates", "“put x 2” became entry");
       browser.awaitText("#sentence", "2 of 3 nodes are connected: writes work");
-      browser.press(Keys.ESCAPE);
+      String next = (String) browser.run("return summaryOf(joinedOnly(run.head)).leader.id");
+      browser.press(next);
       submit(browser, "put x 3");
-      browser.awaitText("#answer", "OK");
+      browser.awaitText("#answer", "Node " + next + " answers “put x 3”: OK");
+      browser.awaitText(
+          "#fates", "on node " + leader + ". Another entry was committed in its place");
+      browser.awaitText("#card", "For node " + leader + ", nextIndex is");
+      browser.press(Keys.ESCAPE);
 
       browser.press("h");
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       browser.awaitText("#card", "Node " + leader + " replaces entry");
+      browser.awaitText("#logs del:not(:empty)", "x=2");
       browser.press(Keys.ARROW_LEFT);
       browser.awaitText("#live[aria-pressed=false]", "Live");
       browser.press("l");
@@ -121,7 +127,7 @@ class LivePageBrowserTest {
       submit(browser, "put a 1");
       browser.awaitText("#answer", "OK");
       submit(browser, "get a");
-      browser.awaitText("#answer", "1");
+      browser.awaitText("#answer", "“get a”: 1");
       assertThat(browser.run("return byId('command').value")).isEqualTo("get a");
     }
   }

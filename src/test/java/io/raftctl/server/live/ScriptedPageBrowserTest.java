@@ -36,6 +36,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.Keys;
 
 /// The page of a running cluster, with events and answers that the test chooses.
@@ -257,39 +259,22 @@ class ScriptedPageBrowserTest {
     }
   }
 
-  @Test
-  void writeWaitsForAnElection() {
-    answers.add(error(503, "unavailable"));
-    answers.add(error(421, "not-leader"));
-    answers.add(RouteResponse.json(200, "{\"index\":7,\"ok\":true,\"reply\":\"written\"}"));
+  @ParameterizedTest
+  @CsvSource({"421, not-leader, choose the leader", "503, unavailable, hint"})
+  void refusedWriteIsNotRepeated(int status, String code, String hint) {
+    answers.add(error(status, code));
     try (Browser browser = Browser.start()) {
       browser.open("http://127.0.0.1:" + port.port() + "/");
       browser.awaitText("#sentence", "writes work");
+
       browser.press("w");
       browser.press("put x 1", Keys.ENTER);
-      browser.awaitText("#answer", "written");
-      assertThat(writes).hasSize(3);
+
+      browser.awaitText("#answer", "“put x 1” to node 1: No; " + hint);
+      assertThat(writes).hasSize(1);
     }
   }
 
-  /// A leader that was cut off takes a write, but cannot commit it.
-  @Test
-  void writeIsRepeatedAfterAnUnknownOutcome() {
-    answers.add(error(504, "indeterminate"));
-    answers.add(error(503, "unavailable"));
-    answers.add(RouteResponse.json(200, "{\"index\":7,\"ok\":true,\"reply\":\"written\"}"));
-    try (Browser browser = Browser.start()) {
-      browser.open("http://127.0.0.1:" + port.port() + "/");
-      browser.awaitText("#sentence", "writes work");
-      browser.press("w");
-      browser.press("put x 1", Keys.ENTER);
-      browser.awaitText("#answer", "written");
-      String request = writes.getFirst().replaceAll(",\"timeoutMillis.*", "");
-      assertThat(writes).hasSize(3).allMatch(write -> write.startsWith(request));
-    }
-  }
-
-  /// The second try is denied. The first one may still take effect.
   @Test
   void unknownWriteNamesTheCommandThatFindsItsOutcome() throws Exception {
     answers.add(error(504, "indeterminate"));
@@ -299,6 +284,7 @@ class ScriptedPageBrowserTest {
       browser.press("w");
       browser.press("put x 1", Keys.ENTER);
       browser.awaitText("#answer", "No; 'raftctl outcome ");
+      assertThat(writes).hasSize(1);
       JsonObject write = JsonParser.object().from(writes.getFirst());
       RequestId id = RequestId.parse(write.getString("requestId"));
       assertThat(write.getLong("since")).isEqualTo(7);
