@@ -194,7 +194,7 @@ public final class PendingRequests implements WaitingClients {
                   "a new voter has not caught up, or does not answer the leader");
           case NO_QUORUM ->
               new Answer.Denied(
-                  "no majority of the remaining voters answers the leader",
+                  "no majority of the remaining voters, or of the current ones, answers the leader",
                   "start the voters that are down, or remove them in the same change");
           case TARGET_BEHIND ->
               new Answer.Unavailable(

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// The worlds are small and short, and have only the faults against which the rule protects. Their
 /// times, requests and faults are random.
 public final class RuleSearch {
-  private static final long BUSY_MICROS = 3_000_000;
   private static final String HARM = "harm";
 
   /// A run with a harm.
@@ -93,15 +92,18 @@ public final class RuleSearch {
 
   private void draw(ScriptedWorld world) {
     world.begin();
+    // An early harm has a short story. Figure 8 and a follower that is stuck need more time.
+    boolean isSlow = rule == Rule.OWN_TERM_COMMIT || rule == Rule.INSTALL_SNAPSHOT;
+    long busyMicros = isSlow ? 3_000_000 : rule == Rule.STORED_VOTE ? 700_000 : 1_500_000;
     int requests = rule == Rule.STORED_VOTE ? 0 : rule == Rule.READ_QUORUM ? 12 : 3;
-    LoadConfig pace = new LoadConfig(1, requests, 200_000, BUSY_MICROS, 150_000, 0.5, true, 1);
+    LoadConfig pace = new LoadConfig(1, requests, 200_000, busyMicros, 150_000, 0.5, true, 1);
     RandomGenerator demand = RandomSources.of(world.seed(), "demand");
     new RequestSchedule(1, world, pace, demand, this::request).start();
     new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis")).start();
     if (rule == Rule.JOINT_CONSENSUS) {
-      world.cluster().fromOutside(demand.nextLong(BUSY_MICROS / 2), () -> removeTwo(world, demand));
+      world.cluster().fromOutside(demand.nextLong(busyMicros), () -> removeTwo(world, demand));
     }
-    world.pass(BUSY_MICROS);
+    world.pass(busyMicros);
   }
 
   /// Asks each leader to remove two other voters.

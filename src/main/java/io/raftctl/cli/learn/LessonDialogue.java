@@ -34,8 +34,10 @@ final class LessonDialogue {
   private static final List<String> LEAVING = List.of("quit", "exit");
 
   private static final String LEGEND =
-      "In the tables, (t2 x=a) is an entry of term 2 that sets x to a. It stands in [square"
-          + " brackets] once its node knows that it is committed.";
+      "A line with > is a command to the simulated cluster. 'wait converged' waits until all logs"
+          + " are equal and applied, and 'at 1' sends a request to node 1. In the tables, (t2 x=a)"
+          + " is an entry of term 2 that sets x to a. It stands in [square brackets] while its node"
+          + " knows that it is committed.";
 
   private static final String OWN_VERBS =
       "Also: hint, undo, solution, skip and quit. 'help VERB' explains a command. Time stands still"

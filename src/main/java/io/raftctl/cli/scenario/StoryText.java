@@ -11,10 +11,17 @@ import io.raftctl.simulation.fault.Rule;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /// Prints the steps of a [Story] for a reader at a terminal.
 public final class StoryText {
   private static final int COLUMNS = 88;
+
+  /// An output that only repeats its command, unless the command names a node by its role.
+  private static final Pattern CONFIRMATION =
+      Pattern.compile("(?s)(killed|started|restarted|partitioned|healed|cut|client|change)\\b.*");
+
+  private static final Pattern ROLE = Pattern.compile("leader|follower");
 
   /// Reports the failure of a line as `scenario run` does.
   public static final Failures FAILURES =
@@ -62,7 +69,7 @@ public final class StoryText {
       case Story.Says(_, String text) -> paragraph(text);
       case Story.Runs(_, String line, String output) -> {
         out.println("  > " + Report.oneLine(line));
-        output(output);
+        output(CONFIRMATION.matcher(output).matches() && !ROLE.matcher(line).find() ? "" : output);
       }
       case Story.Asks _, Story.Reveals _ -> {}
     }

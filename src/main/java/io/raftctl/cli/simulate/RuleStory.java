@@ -55,9 +55,11 @@ final class RuleStory {
     List<String> lines = new ArrayList<>();
     lines.add("# Seed %d without %s: %s".formatted(found.seed(), rule.word(), rule.harm()));
     lines.add("");
-    lines.add("# " + scenario.text() + ".");
     lines.add(
-        "# Repeat it with: raftctl scenario run %s --without %s".formatted(file, rule.word()));
+        "# The simulator has shrunk this run to the steps that matter, and saved it. Repeat it");
+    lines.add("# with: raftctl scenario run %s --without %s".formatted(file, rule.word()));
+    lines.add("");
+    lines.add("# In 'client 1.5 put x', client 1 sends its request 5, which sets x to 1.5.");
     lines.addAll(found.shrunk().script().lines());
     lines.add("show");
     ShrunkScenario.write(directory, file, lines);

@@ -26,8 +26,10 @@ public final class Shrinker {
     @Nullable Script run(Script script);
   }
 
-  /// The properties that other steps reduce: the numbers of nodes, and the allowed faults.
-  private static final List<String> REDUCED_ELSEWHERE = List.of("nodes", "spares", "troubles");
+  /// The properties that other steps reduce: the numbers of nodes, and the allowed faults. A log
+  /// without bookkeeping is the simpler one already.
+  private static final List<String> REDUCED_ELSEWHERE =
+      List.of("nodes", "spares", "troubles", "bookkeeping");
 
   /// Longer runs are also tried at a faster pace.
   private static final long LONG_MICROS = 10_000_000;
