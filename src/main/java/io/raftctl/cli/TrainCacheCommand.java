@@ -200,6 +200,7 @@ final class TrainCacheCommand extends Subcommand {
         Duration.ofMillis(NodeTimes.ELECTION_MILLIS),
         Duration.ofMillis(NodeTimes.HEARTBEAT_MILLIS),
         Duration.ZERO,
+        false,
         true,
         false,
         64 << 20,

@@ -178,9 +178,11 @@ final class ClusterClaim {
         before.map(ClusterDescription::cluster).orElseGet(() -> newClusterId(plan.name())),
         plan.directory().path(),
         ProcessIdentity.of(ProcessHandle.current()),
+        null,
         plan.detached(),
         plan.ephemeral(),
         plan.slow(),
+        plan.paper(),
         plan.slow() == 1 ? NodeTimes.of(System.getenv()) : NodeTimes.UNKNOWN,
         before.map(ClusterDescription::founders).orElse(""),
         nodes);

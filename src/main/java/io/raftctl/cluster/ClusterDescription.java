@@ -18,9 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// @param directory the directory of all its files
 /// @param supervisor the process that runs the nodes, which end with it; null if the cluster is
 ///   detached or was stopped
+/// @param keeper the process that takes the faults of the shell's commands, and ends timed faults;
+///   null if there is none
 /// @param detached whether the nodes outlive the process that started them
 /// @param ephemeral whether the directory is deleted when the nodes end
 /// @param slow the factor by which timeouts and delays are longer than usual
+/// @param paper whether the nodes run without PreVote and CheckQuorum
 /// @param times the times of the nodes in a cluster that is not slow
 /// @param founders the first members with their addresses, in the form of `--peers`, once the
 ///   members have changed; empty before that. All nodes then keep their ports, because the
@@ -30,9 +33,11 @@ public record ClusterDescription(
     String cluster,
     Path directory,
     @Nullable ProcessIdentity supervisor,
+    @Nullable ProcessIdentity keeper,
     boolean detached,
     boolean ephemeral,
     int slow,
+    boolean paper,
     NodeTimes times,
     String founders,
     List<NodeDescription> nodes) {
@@ -183,19 +188,30 @@ public record ClusterDescription(
 
   private ClusterDescription with(boolean ephemeral, String founders, List<NodeDescription> nodes) {
     return new ClusterDescription(
-        name, cluster, directory, supervisor, detached, ephemeral, slow, times, founders, nodes);
+        name,
+        cluster,
+        directory,
+        supervisor,
+        keeper,
+        detached,
+        ephemeral,
+        slow,
+        paper,
+        times,
+        founders,
+        nodes);
   }
 
   /// The same cluster, detached from its supervisor.
   ClusterDescription detachedFromSupervisor() {
     return new ClusterDescription(
-        name, cluster, directory, null, true, ephemeral, slow, times, founders, nodes);
+        name, cluster, directory, null, null, true, ephemeral, slow, paper, times, founders, nodes);
   }
 
   /// The same cluster without processes.
   ClusterDescription stopped() {
     List<NodeDescription> down = nodes.stream().map(node -> node.withProcess(null)).toList();
     return new ClusterDescription(
-        name, cluster, directory, null, false, ephemeral, slow, times, founders, down);
+        name, cluster, directory, null, null, false, ephemeral, slow, paper, times, founders, down);
   }
 }

@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
 /// since 1970 for release 0.1.0, and in the form of [ProcessIdentity#bootStart], which only Linux
 /// has. `founders` is missing until the members change for the first time. `slow` is missing if the
 /// cluster runs at the usual speed. `electionTimeout` and `heartbeat` are missing in a slow
-/// cluster, and if release 0.1.0 has written the file.
+/// cluster, and if release 0.1.0 has written the file. `paper` is missing if it is false, and the
+/// fields of `keeper` if there is none.
 public final class ClusterJson {
   /// The names of the fields for a [ProcessIdentity].
   private record ProcessFields(String pid, String started, String bootStart) {}
 
   private static final ProcessFields SUPERVISOR =
       new ProcessFields("supervisor", "supervisorStarted", "supervisorBootStart");
+  private static final ProcessFields KEEPER =
+      new ProcessFields("keeper", "keeperStarted", "keeperBootStart");
   private static final ProcessFields NODE = new ProcessFields("pid", "started", "bootStart");
 
   private ClusterJson() {}
@@ -46,10 +49,16 @@ public final class ClusterJson {
     json.put("name", cluster.name());
     json.put("cluster", cluster.cluster());
     putProcess(json, SUPERVISOR, cluster.supervisor());
+    if (cluster.keeper() != null) {
+      putProcess(json, KEEPER, cluster.keeper());
+    }
     json.put("detached", cluster.detached());
     json.put("ephemeral", cluster.ephemeral());
     if (cluster.slow() > 1) {
       json.put("slow", cluster.slow());
+    }
+    if (cluster.paper()) {
+      json.put("paper", true);
     }
     if (cluster.times().known()) {
       json.put("electionTimeout", cluster.times().electionTimeout());
@@ -82,9 +91,11 @@ public final class ClusterJson {
           required(json, "cluster"),
           directory,
           process(json, SUPERVISOR),
+          process(json, KEEPER),
           json.getBoolean("detached", false),
           json.getBoolean("ephemeral", false),
           Math.clamp(json.getInt("slow", 1), 1, ClusterPlan.SLOW_MAX),
+          json.getBoolean("paper", false),
           new NodeTimes(json.getString("electionTimeout", ""), json.getString("heartbeat", "")),
           founders(json),
           nodes);

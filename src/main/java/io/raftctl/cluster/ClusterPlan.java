@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /// @param ephemeral whether the directory is deleted when the nodes end
 /// @param detached whether the nodes outlive this process
 /// @param slow the factor by which timeouts and delays are longer than usual
+/// @param paper whether the nodes run without PreVote and CheckQuorum
 /// @param searchFrom where the search for free ports begins; by default at the usual ports
 public record ClusterPlan(
     String name,
@@ -20,6 +21,7 @@ public record ClusterPlan(
     boolean ephemeral,
     boolean detached,
     int slow,
+    boolean paper,
     OptionalInt searchFrom) {
   /// More nodes show nothing new and slow down a laptop.
   public static final int NODES_MAX = 9;
@@ -39,18 +41,19 @@ public record ClusterPlan(
       OptionalInt basePort,
       boolean ephemeral,
       boolean detached) {
-    this(name, directory, nodes, basePort, ephemeral, detached, 1, OptionalInt.empty());
+    this(name, directory, nodes, basePort, ephemeral, detached, 1, false, OptionalInt.empty());
   }
 
   /// The same plan for another directory.
   public ClusterPlan in(ClusterDirectory elsewhere) {
-    return new ClusterPlan(name, elsewhere, nodes, basePort, ephemeral, detached, slow, searchFrom);
+    return new ClusterPlan(
+        name, elsewhere, nodes, basePort, ephemeral, detached, slow, paper, searchFrom);
   }
 
   /// The same plan, but the search for free ports begins at `port`.
   public ClusterPlan searchingFrom(int port) {
     return new ClusterPlan(
-        name, directory, nodes, basePort, ephemeral, detached, slow, OptionalInt.of(port));
+        name, directory, nodes, basePort, ephemeral, detached, slow, paper, OptionalInt.of(port));
   }
 
   /// Refuses invalid options before anything is changed.

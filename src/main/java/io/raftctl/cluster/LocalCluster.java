@@ -75,6 +75,9 @@ public final class LocalCluster implements AutoCloseable {
           List<String> words =
               new ArrayList<>(program.command(node, now.cluster(), peerOptions, ready, !detached));
           words.addAll(now.timeOptions());
+          if (now.paper()) {
+            words.add("--paper");
+          }
           words.addAll(directory.programOptions());
           words.addAll(new ClusterCertificates(directory.path()).options(node.id()));
           return words;

@@ -130,9 +130,11 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
         any.cluster(),
         any.startedIn(),
         null,
+        null,
         any.detached(),
         false,
         1,
+        false,
         NodeTimes.UNKNOWN,
         "",
         nodes.stream().map(FoundNode::description).toList());

@@ -73,6 +73,7 @@ public final class RunningNode implements Node {
   private final PeerDistances distances;
   private final Transport transport;
   private final long tickNanos;
+  private final boolean hasLeases;
   private final NodeLoop loop;
   private final SyncThread syncThread;
   private final ExecutorService saving;
@@ -103,6 +104,7 @@ public final class RunningNode implements Node {
     this.listener = listener;
     this.clock = clock;
     this.tickNanos = tick.toNanos();
+    this.hasLeases = config.features().checkQuorum();
     this.leaseClock = new LeaseClock(clock, tickNanos);
     this.distances = new PeerDistances(config, tick, listener::changed);
     this.transport = transport;
@@ -255,6 +257,14 @@ public final class RunningNode implements Node {
       Duration timeout,
       Runnable delayed,
       Consumer<? super Answer> done) {
+    if (consistency == Consistency.LEASE && !hasLeases) {
+      done.accept(
+          new Answer.Denied(
+              "this cluster runs with --paper, so it has no lease reads: its nodes vote at any"
+                  + " time, and a new leader could be elected during a lease",
+              "use a linearizable read"));
+      return;
+    }
     counters.reads.increment();
     Input.Read read = pending.read(command, consistency, ticks(timeout), delayed, done);
     enter(read.ticket(), read);

@@ -213,7 +213,7 @@ public final class NodeServer implements AutoCloseable {
 
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(settings.cluster(), settings.id(), knownMembers.own()),
+            new GrpcTransport.Sender(settings.clusterOfPeers(), settings.id(), knownMembers.own()),
             io,
             faults,
             traffic,
@@ -264,7 +264,7 @@ public final class NodeServer implements AutoCloseable {
 
   private PeerService peerService(LinkFaults faults, MessageCounts traffic) {
     return new PeerService(
-        settings.cluster(),
+        settings.clusterOfPeers(),
         settings.id(),
         knownMembers,
         faults,

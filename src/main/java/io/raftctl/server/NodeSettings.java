@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///   is most of the cost of an idle cluster
 /// @param messageDelay the time for which each message of a peer is held back, so that people can
 ///   follow it; zero for none
+/// @param paper whether the node runs without PreVote and CheckQuorum, like the nodes of the paper
 /// @param faults whether clients may inject faults into links, the disk and the clock
 /// @param packets whether a block also drops network packets
 /// @param snapshotBytes the bytes of log after which a snapshot is taken
@@ -48,6 +49,7 @@ public record NodeSettings(
     Duration electionTimeout,
     Duration heartbeat,
     Duration messageDelay,
+    boolean paper,
     boolean faults,
     boolean packets,
     long snapshotBytes,
@@ -78,6 +80,12 @@ public record NodeSettings(
     return members;
   }
 
+  /// The cluster's id in messages between nodes. Nodes with and without [#paper] refuse each other,
+  /// because the lease of a leader holds only if its followers ignore candidates meanwhile.
+  String clusterOfPeers() {
+    return paper ? cluster + " --paper" : cluster;
+  }
+
   /// The unit of the core's time. It is fine enough to spread elections, and coarse enough to cost
   /// little.
   Duration tick() {
@@ -93,7 +101,7 @@ public record NodeSettings(
         joins() ? List.of() : List.copyOf(members().keySet()),
         electionTicks,
         TICKS_IN_A_HEARTBEAT,
-        RaftConfig.Features.DEFAULT,
+        paper ? RaftConfig.Features.PAPER : RaftConfig.Features.DEFAULT,
         limits(Runtime.getRuntime().maxMemory()),
         FormatVersion.NEWEST);
   }

@@ -23,7 +23,18 @@ class ClusterDescriptionTest {
       nodes.add(node(id));
     }
     return new ClusterDescription(
-        "demo", "demo-1", DIRECTORY, null, false, false, 1, NodeTimes.UNKNOWN, founders, nodes);
+        "demo",
+        "demo-1",
+        DIRECTORY,
+        null,
+        null,
+        false,
+        false,
+        1,
+        false,
+        NodeTimes.UNKNOWN,
+        founders,
+        nodes);
   }
 
   private static NodeDescription node(int id) {
@@ -93,7 +104,18 @@ class ClusterDescriptionTest {
     NodeTimes times = NodeTimes.of(Map.of("RAFTCTL_ELECTION_TIMEOUT", "700ms"));
     ClusterDescription started =
         new ClusterDescription(
-            "demo", "demo-1", DIRECTORY, null, true, false, 1, times, "", List.of(node(1)));
+            "demo",
+            "demo-1",
+            DIRECTORY,
+            null,
+            null,
+            true,
+            false,
+            1,
+            false,
+            times,
+            "",
+            List.of(node(1)));
     ClusterDescription later = ClusterJson.read(ClusterJson.write(started), DIRECTORY);
 
     assertThat(later).isEqualTo(started);

@@ -19,7 +19,18 @@ class ClusterDirectoryTest {
 
   private ClusterDescription description() {
     return new ClusterDescription(
-        "demo", "demo-1", folder, null, false, false, 1, NodeTimes.UNKNOWN, "", List.of());
+        "demo",
+        "demo-1",
+        folder,
+        null,
+        null,
+        false,
+        false,
+        1,
+        false,
+        NodeTimes.UNKNOWN,
+        "",
+        List.of());
   }
 
   /// The first write of `cluster.json` was interrupted by a kill or a power failure.
@@ -45,7 +56,18 @@ class ClusterDirectoryTest {
         new NodeDescription("1", "a:1", "a:2", us, directory.data("1"), directory.log("1"));
     directory.write(
         new ClusterDescription(
-            "d", "d-1", original, null, true, false, 1, NodeTimes.UNKNOWN, "", List.of(node)));
+            "d",
+            "d-1",
+            original,
+            null,
+            null,
+            true,
+            false,
+            1,
+            false,
+            NodeTimes.UNKNOWN,
+            "",
+            List.of(node)));
     Path copy = Files.createDirectories(folder.resolve("copy"));
     Files.copy(original.resolve("cluster.json"), copy.resolve("cluster.json"));
 

@@ -22,9 +22,11 @@ class ClusterJsonFuzzTest {
               "demo-1",
               PLACE,
               new ProcessIdentity(4711, 1_767_225_600_000L, "62c0/4810"),
+              null,
               true,
               false,
               20,
+              false,
               NodeTimes.UNKNOWN,
               "1=127.0.0.1:7001",
               List.of(node(1), node(2))));

@@ -160,9 +160,11 @@ class ClusterRegistryTest {
             name + "-1",
             directory,
             supervisor,
+            null,
             false,
             ephemeral,
             1,
+            false,
             NodeTimes.UNKNOWN,
             "",
             List.of(node));

@@ -65,6 +65,34 @@ class LocalClusterEndToEndTest {
     assertThat(later).isEqualTo(new ProcessRun(0, "hello world\n", ""));
   }
 
+  /// Node 4 is added, and the founders are restarted. All of them must take each other's messages.
+  @Test
+  @LongRun
+  void leaderOfThePaperStaysWhenItIsCutOffAndRefusesLeaseReads() throws Exception {
+    ProcessRun run =
+        raftctl.script(
+            """
+            add-node
+            restart 1
+            wait converged
+            leader transfer 1
+            block 1
+            wait leader
+            status
+            at 1 get k --consistency lease
+            expect exit 5
+            expect 'this cluster runs with --paper, so it has no lease reads'
+            """,
+            "local-cluster",
+            "--paper",
+            "--ephemeral");
+
+    run.assertExit(0);
+    assertThat(run.out())
+        .containsPattern("(?m)^1 .* leader ")
+        .containsPattern("(?m)^[234] .* leader ");
+  }
+
   /// The environment may have settings for another node.
   @Test
   @LongRun

@@ -119,6 +119,14 @@ final class NodeOptions {
               .hidden(true)
               .description("Stop when standard input ends."));
 
+  // For the nodes of `local-cluster --paper`.
+  private final OptionSpec paper =
+      syntax.add(
+          OptionSpec.builder("--paper")
+              .type(boolean.class)
+              .hidden(true)
+              .description("Run without PreVote and CheckQuorum."));
+
   boolean exitWithStdin() {
     return Options.isSet(exitWithStdin);
   }
@@ -196,6 +204,7 @@ final class NodeOptions {
         value(election, env, "300ms", Durations::parse),
         value(heartbeat, env, "75ms", Durations::parse),
         value(messageDelay, env, "0s", text -> parseOrZero(text, "500ms")),
+        Options.isSet(paper),
         faults.getValue() != null
             ? faults.<Boolean>getValue()
             : value("RAFTCTL_FAULTS", env, "no", NodeOptions::parseYes),

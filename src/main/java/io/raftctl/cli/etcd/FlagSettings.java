@@ -85,6 +85,7 @@ final class FlagSettings {
         Duration.ZERO,
         false,
         false,
+        false,
         SNAPSHOT_BYTES,
         null,
         tls,

@@ -27,6 +27,10 @@ public final class LocalClusterCommand extends Subcommand {
   /// The folder for clusters without `--data`, below the current directory.
   static final String DATA_FOLDER = "raftctl-data";
 
+  static final String PAPER_HELP =
+      "Run without PreVote and CheckQuorum, as in the Raft paper: a leader that is cut off does not"
+          + " step down.";
+
   private static final String DEFAULT_NAME = "local";
 
   /// The actions that, like a start, delete abandoned ephemeral clusters.
@@ -54,6 +58,7 @@ public final class LocalClusterCommand extends Subcommand {
           "N",
           "Let everything take N times as long, up to 50, so that people can follow. With 20, a"
               + " message takes 0.2s.");
+  private final OptionSpec paper = syntax.flag("--paper", PAPER_HELP);
   private final OptionSpec tls =
       syntax.flag("--tls", "Use TLS, with certificates that are made for this cluster.");
   private final OptionSpec restore =
@@ -162,6 +167,7 @@ public final class LocalClusterCommand extends Subcommand {
             Options.isSet(ephemeral),
             Options.isSet(detach),
             Options.valueOr(slow, 1),
+            Options.isSet(paper),
             OptionalInt.empty());
     plan.check();
     if (Options.isSet(ephemeral)) {
@@ -196,7 +202,7 @@ public final class LocalClusterCommand extends Subcommand {
   private void refuseUnusedOptions(String chosen) throws ClusterException {
     String hint = "use it when you start a cluster";
     Options.refuse(
-        action, hint, nodes, name, data, ephemeral, basePort, slow, tls, restore, detach);
+        action, hint, nodes, name, data, ephemeral, basePort, slow, paper, tls, restore, detach);
     Options.refuse(action, hint, changes.all());
     Options.refuse(action, hint, program.all());
     if (!chosen.equals("attach")) {

@@ -48,6 +48,7 @@ public final class WithClusterCommand extends Subcommand {
       syntax.flag(
           "--keep-on-failure",
           "Keep the data and logs of the nodes if the command fails, and print where they are.");
+  private final OptionSpec paper = syntax.flag("--paper", LocalClusterCommand.PAPER_HELP);
   private final ProgramOptions program = new ProgramOptions(syntax, "the built-in store");
 
   /// @param exit ends this process with the exit code of the command
@@ -94,8 +95,15 @@ public final class WithClusterCommand extends Subcommand {
     OptionalInt count = LocalClusterCommand.number(nodes);
     ClusterPlan plan =
         new ClusterPlan(
-                name, ClusterDirectory.of(Path.of("")), count, OptionalInt.empty(), true, false)
-            .searchingFrom(Ports.randomBase());
+            name,
+            ClusterDirectory.of(Path.of("")),
+            count,
+            OptionalInt.empty(),
+            true,
+            false,
+            1,
+            Options.isSet(paper),
+            OptionalInt.of(Ports.randomBase()));
     plan.check(); // Before a directory is created.
     registry.deleteAbandoned(Path.of(System.getProperty("java.io.tmpdir")));
     return LocalCluster.start(

@@ -50,6 +50,7 @@ class PageServerTest {
             false,
             false,
             SLOW,
+            false,
             OptionalInt.of(FreePorts.choose())); // Tests of other processes use the usual ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     cluster = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());

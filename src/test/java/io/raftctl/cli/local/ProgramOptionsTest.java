@@ -38,7 +38,18 @@ class ProgramOptionsTest {
         .preparation(env)
         .prepare(
             new ClusterDescription(
-                "demo", "demo-1", folder, null, false, false, 1, NodeTimes.UNKNOWN, "", List.of()));
+                "demo",
+                "demo-1",
+                folder,
+                null,
+                null,
+                false,
+                false,
+                1,
+                false,
+                NodeTimes.UNKNOWN,
+                "",
+                List.of()));
     return Files.readString(folder.resolve("program"));
   }
 
