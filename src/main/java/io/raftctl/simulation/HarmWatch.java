@@ -214,7 +214,8 @@ final class HarmWatch {
         && raft.members()
             .decided(it -> it.equals(id) || (!it.equals(cause.node()) && isReachable(id, it)))) {
       found(
-          "Node %s led term %d with a majority, and was deposed at %s: node %s returned with term %d."
+          ("Node %s led term %d with a majority, and was deposed at %s: node %s returned with"
+                      + " term %d.")
                   .formatted(
                       id, ledTerm, Harm.seconds(world.nowMicros()), cause.node(), raft.term())
               + " No write is possible until the next election ends.",

@@ -79,7 +79,7 @@ class ScenarioCommandTest {
   void listsTheBuiltInScenarios() throws Exception {
     Run run = shell().run("scenario", "ls");
     assertThat(run.code()).isEqualTo(ExitCode.DONE);
-    assertThat(run.out().lines()).hasSize(stories().size());
+    assertThat(run.out().lines().takeWhile(line -> !line.isEmpty())).hasSize(stories().size());
     assertThat(run.out()).contains("figure-8", "Two candidates split the votes");
     assertThat(shell().run("scenario", "ls", "-o", "json").out().lines())
         .hasSize(stories().size())

@@ -47,22 +47,22 @@ class LessonFileTest {
       quoteCharacter = '"',
       textBlock =
           """
-          when 3 candidate       | when 3 follower   | 17 | marked right, but its 'when' does not fit
-          when 3 leader          | when 3            | 20 | marked wrong, but its 'when' fits
-          right No               | wrong No          | 16 | needs one 'right' answer
-          when 3 leader          | ""                | 20 | needs a line 'when TEXT'
-          why A voter also       | # A voter also    | 20 | has no reason
-          reveal                 | ""                | 16 | has no 'reveal'
-          ask The timeout        | # The timeout     | 17 | 'right' belongs to a question
-          rule up-to-date-vote   | rule fairness     | 2  | 'fairness' is not a rule
-          rule up-to-date-vote   | rule sessions     | 2  | does no harm without sessions
-          rule up-to-date-vote   | ""                | 23 | 'without' needs a line 'rule NAME'
-          put x paid             | putt x paid       | 11 | no command 'putt'
-          expect exit 1          | expect exit 3     | 26 | exit code 1, not 3
-          goal status            | goal put x 1      | 37 | must not change the cluster
-          solution sleep 10ms    | ""                | 37 | the solution does not reach this goal
-          when not no leader     | when no leader    | 30 | reached before it begins
-          verbs timeout          | kill 7            | 36 | 7
+          when 3 candidate | when 3 follower | 17 | marked right, but its 'when' does not fit
+          when 3 leader | when 3 | 20 | marked wrong, but its 'when' fits
+          right No | wrong No | 16 | needs one 'right' answer
+          when 3 leader | "" | 20 | needs a line 'when TEXT'
+          why A voter also | # A voter also | 20 | has no reason
+          reveal | "" | 16 | has no 'reveal'
+          ask The timeout | # The timeout | 17 | 'right' belongs to a question
+          rule up-to-date-vote | rule fairness | 2 | 'fairness' is not a rule
+          rule up-to-date-vote | rule sessions | 2 | does no harm without sessions
+          rule up-to-date-vote | "" | 23 | 'without' needs a line 'rule NAME'
+          put x paid | putt x paid | 11 | no command 'putt'
+          expect exit 1 | expect exit 3 | 26 | exit code 1, not 3
+          goal status | goal put x 1 | 37 | must not change the cluster
+          solution sleep 10ms | "" | 37 | the solution does not reach this goal
+          when not no leader | when no leader | 30 | reached before it begins
+          verbs timeout | kill 7 | 36 | 7
           """)
   void mistakeGetsOneLineWithTheFileTheLineAndTheCause(
       String right, String wrong, int line, String cause) throws Exception {

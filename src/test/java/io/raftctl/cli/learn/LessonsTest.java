@@ -188,7 +188,7 @@ class LessonsTest {
   }
 
   @Test
-  void manualHasEachRuleAndTheGlossaryOfHelp() throws Exception {
+  void manualHasTheRulesTheHarmAndTheGlossaryThatCommandsPrint() throws Exception {
     String manual =
         Files.readString(Path.of(System.getProperty("raftctl.basedir"), "docs/learn/course.md"));
 
@@ -198,6 +198,9 @@ class LessonsTest {
       assertThat(run(List.of(), "scenario", "ls").out())
           .containsSubsequence(rule.word(), rule.section(), name);
     }
+    String harm =
+        run(List.of(), "scenario", "run", "who-may-lead", "--without", "up-to-date-vote").out();
+    assertThat(manual).contains(harm.substring(harm.indexOf("Harm:")));
     for (Glossary.Word word : Glossary.all()) {
       assertThat(manual).contains("| %s | %s |".formatted(word.name(), word.meaning()));
       assertThat(text(run(List.of(), "help", word.name().toLowerCase(Locale.ROOT))))
