@@ -22,7 +22,7 @@ final class HelpCommand extends Subcommand {
 
   @Override
   protected String help() {
-    return "Show the overview, the help of one command, or what a word of Raft means.";
+    return "Show the overview, or explain a command or a word of Raft.";
   }
 
   @Override
