@@ -298,7 +298,8 @@ class UsageTest {
     assertThat(run.out().lines().findFirst().orElseThrow())
         .hasSizeLessThanOrEqualTo(80)
         .endsWith(".");
-    assertThat(shell.run("help", name).out()).isEqualTo(run.out());
+    // The glossary follows if the name is a word of Raft too.
+    assertThat(shell.run("help", name).out().split("\nIn Raft:\n", -1)[0]).isEqualTo(run.out());
     assertThat(shell.run("help").out()).containsPattern("(?m)^  " + name + " ");
   }
 
