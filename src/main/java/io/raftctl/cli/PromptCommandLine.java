@@ -1,15 +1,25 @@
 package io.raftctl.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Wording;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.script.CommandLine;
+import io.raftctl.script.ShellFaults;
 import io.raftctl.security.ClientCredentials;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -47,7 +57,9 @@ final class PromptCommandLine implements CommandLine {
 
   @Override
   public List<String> names() {
-    return Subcommands.names().stream().filter(name -> !NOT_AT_PROMPT.contains(name)).toList();
+    return Subcommands.names().stream()
+        .filter(name -> !NOT_AT_PROMPT.contains(name) && !ShellFaults.NAMES.contains(name))
+        .toList();
   }
 
   @Override
@@ -85,6 +97,20 @@ final class PromptCommandLine implements CommandLine {
       return ClientCredentials.separately(() -> new Raftctl(now).run(words).code());
     } finally {
       console.out().flush();
+    }
+  }
+
+  @Override
+  public void check(List<String> words) throws ClusterException {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream unseen = new PrintStream(said, true, UTF_8);
+    Subcommand command = Objects.requireNonNull(Subcommands.create(words.getFirst()));
+    List<String> arguments = words.subList(1, words.size());
+    if (new Raftctl(console.writing(unseen, unseen))
+            .run(words.getFirst(), command, arguments, false)
+        != ExitCode.DONE) {
+      throw new ClusterException(
+          Problem.of(ErrorCode.USAGE, said.toString(UTF_8).strip().replaceFirst("^raftctl: ", "")));
     }
   }
 

@@ -87,6 +87,11 @@ public final class Raftctl {
   }
 
   ExitCode run(String name, Subcommand command, List<String> written) {
+    return run(name, command, written, true);
+  }
+
+  /// @param runs false to end after the arguments were parsed
+  ExitCode run(String name, Subcommand command, List<String> written, boolean runs) {
     List<String> arguments = command.normalized(written);
     CommandLine parser = new CommandLine(command.spec(name));
     Report early = OutputOptions.report(console, arguments);
@@ -115,7 +120,7 @@ public final class Raftctl {
       }
     }
     Console recommending = console.wording(ClusterOptions.of(spec).wording(console.wording()));
-    return run(name, command, OutputOptions.report(recommending, spec));
+    return runs ? run(name, command, OutputOptions.report(recommending, spec)) : ExitCode.DONE;
   }
 
   private static String bytesAdvice(String command) {

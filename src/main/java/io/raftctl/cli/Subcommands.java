@@ -9,6 +9,8 @@ import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.etcd.EtcdCommand;
 import io.raftctl.cli.explain.ExplainCommand;
 import io.raftctl.cli.learn.LearnCommand;
+import io.raftctl.cli.local.BreakCommand;
+import io.raftctl.cli.local.KeepFaultsCommand;
 import io.raftctl.cli.local.LocalClusterCommand;
 import io.raftctl.cli.local.WithClusterCommand;
 import io.raftctl.cli.log.LogCommand;
@@ -37,6 +39,7 @@ import io.raftctl.cli.submit.OutcomeCommand;
 import io.raftctl.cli.submit.SubmitCommand;
 import io.raftctl.cli.submit.WriteCommand;
 import io.raftctl.cli.torture.TortureCommand;
+import io.raftctl.cluster.FaultKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,9 +63,19 @@ final class Subcommands {
               List.of("txn", "watch", "history", "compact", "lease", "lock", "elect")),
           new Group(
               "Inspect and operate it",
+              List.of("status", "wait", "explain", "log", "leader", "member", "cert", "token")),
+          new Group(
+              "Break a cluster",
               List.of(
-                  "status", "wait", "explain", "log", "leader", "member", "block", "unblock",
-                  "cert", "token")),
+                  "kill",
+                  "start",
+                  "pause",
+                  "resume",
+                  "partition",
+                  "delay",
+                  "heal",
+                  "block",
+                  "unblock")),
           new Group("Back up and recover", List.of("snapshot", "recover")),
           new Group(
               "Measure and test", List.of("bench", "simulate", "torture", "check", "scenario")),
@@ -103,8 +116,10 @@ final class Subcommands {
           case "member" -> new MemberCommand();
           case "block" -> new FaultsCommand(true);
           case "unblock" -> new FaultsCommand(false);
+          case "kill", "start", "pause", "resume", "partition", "delay", "heal" ->
+              new BreakCommand(name);
           case "local-cluster" -> new LocalClusterCommand(PromptCommandLine::new);
-          case "with-cluster" -> new WithClusterCommand(System::exit);
+          case "with-cluster" -> new WithClusterCommand(System::exit, PromptCommandLine::new);
           case "cert" -> new CertCommand();
           case "token" -> new TokenCommand();
           case "bench" -> new BenchCommand();
@@ -117,7 +132,8 @@ final class Subcommands {
           case "help" -> new HelpCommand();
           case "version" -> new VersionCommand();
           case "completion" -> new CompletionCommand();
-          // For the launcher and for installations, so in no group.
+          // For raftctl itself, its launcher and installations, so in no group.
+          case FaultKeeper.COMMAND -> new KeepFaultsCommand(PromptCommandLine::new);
           case "train-cache" -> new TrainCacheCommand();
           case "man-pages" -> new ManPagesCommand();
           default -> new Object();

@@ -314,18 +314,23 @@ public final class AdminClient {
   }
 
   /// Cuts or heals every link of a node.
-  public BlockedLinks setLinks(String node, boolean blocked) throws ClusterException {
-    return setLinks(node, blocked, Map.of("node", node));
+  ///
+  /// @param time the time after which the node ends the cut; null for none
+  public BlockedLinks setLinks(String node, boolean blocked, @Nullable Duration time)
+      throws ClusterException {
+    return setLinks(node, blocked, Map.of("node", node), time);
   }
 
   /// Cuts or heals the link from one node to another, in this direction.
-  public BlockedLinks setLink(String from, String to, boolean blocked) throws ClusterException {
-    return setLinks(from, blocked, Map.of("from", from, "to", to));
+  public BlockedLinks setLink(String from, String to, boolean blocked, @Nullable Duration time)
+      throws ClusterException {
+    return setLinks(from, blocked, Map.of("from", from, "to", to), time);
   }
 
   /// Sends the request to the node itself, since its peers may not reach it. If it cannot be found
   /// or does not answer from here, each other node is asked to pass the request on.
-  private BlockedLinks setLinks(String node, boolean blocked, Map<String, String> links)
+  private BlockedLinks setLinks(
+      String node, boolean blocked, Map<String, String> links, @Nullable Duration time)
       throws ClusterException {
     Deadline deadline = cluster.deadline();
     List<Address> order = new ArrayList<>(endpoints.all());
@@ -341,7 +346,7 @@ public final class AdminClient {
     Problem last = Problem.unavailable("no node answered in time", "see 'raftctl status'");
     for (Address endpoint : order) {
       try {
-        return new NodeClient(endpoint, deadline).setLinks(blocked, links);
+        return new NodeClient(endpoint, deadline).setLinks(blocked, links, time);
       } catch (AttemptException e) {
         boolean isUnknown = e.problem().code() == ErrorCode.INDETERMINATE;
         if (!(isUnknown || e.failure().isTemporary())

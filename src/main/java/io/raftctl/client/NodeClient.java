@@ -85,10 +85,28 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
   ///
   /// @param links `node`, or `from` and `to`; empty for all links of this node
   public BlockedLinks setLinks(boolean blocked, Map<String, String> links) throws ClusterException {
-    return change(
-        blocked ? "/v1/block" : "/v1/unblock",
-        new JsonObject(new TreeMap<>(links)),
-        BlockedLinks::of);
+    return setLinks(blocked, links, null);
+  }
+
+  /// @param time the time after which the node ends the cut; null for none
+  public BlockedLinks setLinks(boolean blocked, Map<String, String> links, @Nullable Duration time)
+      throws ClusterException {
+    return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
+  }
+
+  /// Delays the messages that the node sends.
+  ///
+  /// @param time the time after which the node ends the delay; null for none
+  public void delay(Duration by, @Nullable Duration time) throws ClusterException {
+    var _ = change("/v1/delay", lasting(Map.of("delayMillis", by.toMillis()), time), json -> json);
+  }
+
+  private static JsonObject lasting(Map<String, ?> fault, @Nullable Duration time) {
+    JsonObject request = new JsonObject(new TreeMap<String, Object>(fault));
+    if (time != null) {
+      request.put("forMillis", Math.max(1, time.toMillis()));
+    }
+    return request;
   }
 
   /// Committed entries from `from` on, as many as the node gives at once; none if nothing is

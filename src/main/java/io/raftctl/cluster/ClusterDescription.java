@@ -70,7 +70,12 @@ public record ClusterDescription(
       return State.SUPERVISED;
     }
     boolean anyNode = nodes.stream().anyMatch(NodeDescription::running);
-    return detached && anyNode ? State.DETACHED : State.STOPPED;
+    // The keeper may be about to start a node that was killed for a time.
+    return detached && (anyNode || hasKeeper()) ? State.DETACHED : State.STOPPED;
+  }
+
+  boolean hasKeeper() {
+    return keeper != null && keeper.alive();
   }
 
   /// Whether any of its processes runs. After a kill of the supervisor, nodes run on for a moment.
@@ -78,10 +83,10 @@ public record ClusterDescription(
     return state() != State.STOPPED || nodes.stream().anyMatch(NodeDescription::running);
   }
 
-  /// The supervisor and the nodes, as far as they have been started.
+  /// The supervisor, the keeper and the nodes, as far as they have been started.
   List<ProcessIdentity> processes() {
     return Stream.concat(
-            Stream.ofNullable(supervisor),
+            Stream.concat(Stream.ofNullable(supervisor), Stream.ofNullable(keeper)),
             nodes.stream().flatMap(node -> Stream.ofNullable(node.process())))
         .toList();
   }
@@ -206,6 +211,22 @@ public record ClusterDescription(
   ClusterDescription detachedFromSupervisor() {
     return new ClusterDescription(
         name, cluster, directory, null, null, true, ephemeral, slow, paper, times, founders, nodes);
+  }
+
+  ClusterDescription withKeeper(ProcessIdentity process) {
+    return new ClusterDescription(
+        name,
+        cluster,
+        directory,
+        supervisor,
+        process,
+        detached,
+        ephemeral,
+        slow,
+        paper,
+        times,
+        founders,
+        nodes);
   }
 
   /// The same cluster without processes.

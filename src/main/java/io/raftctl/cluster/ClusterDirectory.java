@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster.lock     locked while cluster.json is changed
 /// program          `store`, or --exec-protocol and, from the second line on, --exec
 /// tls/             certificates and keys, with --tls
+/// faults/          requests to the FaultKeeper, and the ends of timed faults
 /// ```
 public record ClusterDirectory(Path path) {
   private static final String TEMPORARY = "raftctl-";
@@ -60,7 +61,7 @@ public record ClusterDirectory(Path path) {
   private static final Pattern OURS =
       Pattern.compile(
           "node-([0-9]{1,9})(\\.log|\\.ready)?|cluster\\.json\\.new|cluster\\.lock"
-              + "|program(\\.new)?|tls");
+              + "|program(\\.new)?|tls|faults");
 
   public ClusterDirectory {
     path = path.toAbsolutePath().normalize();
@@ -175,6 +176,19 @@ public record ClusterDirectory(Path path) {
       }
     } catch (IOException e) {
       throw FileErrors.failed("cannot remove files from " + path, e);
+    }
+  }
+
+  Path faults() {
+    return path.resolve("faults");
+  }
+
+  /// Deletes the requests and timed faults of an earlier run.
+  void clearFaults() throws ClusterException {
+    try {
+      deleteTree(faults());
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove " + faults(), e);
     }
   }
 

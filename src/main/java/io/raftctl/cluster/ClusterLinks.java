@@ -1,8 +1,10 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.NodeClient;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.cluster.observed.Parallel;
 import java.time.Duration;
@@ -16,7 +18,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts and heals links between the nodes of a local or a remote cluster. Any thread may call.
+/// Cuts, delays and heals links of a local or a remote cluster. Any thread may call.
 ///
 /// Each direction of a link is cut at its sender. A paused local node cuts and heals its links when
 /// it is resumed. One that is down is skipped, because a start heals the links that were cut there.
@@ -85,6 +87,14 @@ public final class ClusterLinks {
     }
   }
 
+  /// Cuts all links between nodes of different groups for this time. Other cuts stay.
+  public void partition(List<List<String>> groups, Duration time) throws ClusterException {
+    Changes changes = new Changes(time);
+    for (List<String> group : groups) {
+      changes.cut(group, outside(group, groups));
+    }
+  }
+
   private static List<String> outside(List<String> group, List<List<String>> groups) {
     return groups.stream().filter(other -> !other.equals(group)).flatMap(List::stream).toList();
   }
@@ -103,17 +113,47 @@ public final class ClusterLinks {
     if (blocked) {
       probe.unblock(node.address); // This also heals the links that are to stay cut.
       for (String receiver : others) {
-        probe.block(node.address, node.id, receiver);
+        probe.block(node.address, node.id, receiver, null);
       }
     }
   }
 
   /// Cuts the links from each sender to each receiver.
   public void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException {
-    Changes changes = new Changes();
+    cut(from, to, bothWays, null);
+  }
+
+  /// @param time the length of the cut; null if it lasts until it is healed
+  public void cut(List<String> from, List<String> to, boolean bothWays, @Nullable Duration time)
+      throws ClusterException {
+    Changes changes = new Changes(time);
     changes.cut(from, to);
     if (bothWays) {
       changes.cut(to, from);
+    }
+  }
+
+  /// Delays the messages that a node sends. Returns false if it is down.
+  ///
+  /// @param time the length of the fault; null if it lasts until it is healed
+  public boolean delay(String id, Duration by, @Nullable Duration time) throws ClusterException {
+    Node node = node(id);
+    Changes changes = new Changes(time);
+    changes.make(node, () -> delay(node, by, changes.timeLeft()));
+    return changes.begun;
+  }
+
+  private void delay(Node node, Duration by, @Nullable Duration time) throws ClusterException {
+    try {
+      NodeClient.at(node.address, probe.timeout()).delay(by, time);
+    } catch (ClusterException e) {
+      if (e.problem().code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      if (!by.isZero()) {
+        throw ClusterException.unavailable(
+            "it runs an earlier release, which has no delays", "restart the node");
+      }
     }
   }
 
@@ -177,6 +217,21 @@ public final class ClusterLinks {
     /// Whether a node has changed its links, or will do so when it is resumed.
     private boolean begun;
 
+    /// The end of the fault; null if it has none.
+    private final @Nullable Deadline end;
+
+    Changes() {
+      this(null);
+    }
+
+    Changes(@Nullable Duration time) {
+      end = time == null ? null : Deadline.after(time);
+    }
+
+    @Nullable Duration timeLeft() {
+      return end == null ? null : end.remaining();
+    }
+
     void cut(List<String> from, List<String> to) throws ClusterException {
       for (String sender : from) {
         Node node = node(sender);
@@ -184,7 +239,7 @@ public final class ClusterLinks {
           if (ownCuts != null) {
             ownCuts.add(new Direction(node, receiver));
           }
-          make(node, () -> probe.block(node.address, sender, receiver));
+          make(node, () -> probe.block(node.address, sender, receiver, timeLeft()));
         }
       }
     }
@@ -194,7 +249,12 @@ public final class ClusterLinks {
         if (node.process == null) {
           send(node, request);
         } else {
-          node.process.request(() -> send(node, request));
+          node.process.request(
+              () -> {
+                if (end == null || !end.isOver()) { // A pause may outlast the fault.
+                  send(node, request);
+                }
+              });
         }
       } catch (ClusterException e) {
         throw begun

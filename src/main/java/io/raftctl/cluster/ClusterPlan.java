@@ -26,7 +26,7 @@ public record ClusterPlan(
   /// More nodes show nothing new and slow down a laptop.
   public static final int NODES_MAX = 9;
 
-  static final int NODES_DEFAULT = 3;
+  public static final int NODES_DEFAULT = 3;
 
   /// With more, an election takes longer than people wait.
   public static final int SLOW_MAX = 50;

@@ -119,6 +119,7 @@ final class ClusterStart {
   /// Runs the steps that may refuse a cluster before its first node starts.
   private void prepare(ClusterDescription description) throws ClusterException {
     preparation.prepare(description);
+    plan.directory().clearFaults();
     new ClusterCertificates(description.directory()).useInProcess();
     List<String> program = plan.directory().programOptions();
     if (!program.isEmpty()) {

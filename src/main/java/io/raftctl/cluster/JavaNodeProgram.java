@@ -99,13 +99,7 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
       List<String> peerOptions,
       Path readyFile,
       boolean endsWithParent) {
-    List<String> words = new ArrayList<>();
-    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    words.addAll(jvm);
-    if (JAVA_VARIABLES.stream().map(System::getenv).anyMatch(JavaNodeProgram::choosesCollector)) {
-      words.removeIf(JavaNodeProgram::choosesCollector); // Java refuses two collectors.
-    }
-    words.addAll(programOfThisProcess());
+    List<String> words = raftctl();
     words.add("node");
     words.addAll(List.of("--id", node.id(), "--cluster", cluster));
     words.addAll(peerOptions);
@@ -115,6 +109,18 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
     if (endsWithParent) {
       words.add("--exit-with-stdin");
     }
+    return words;
+  }
+
+  /// The words that run raftctl, to which the caller adds a command.
+  List<String> raftctl() {
+    List<String> words = new ArrayList<>();
+    words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    words.addAll(jvm);
+    if (JAVA_VARIABLES.stream().map(System::getenv).anyMatch(JavaNodeProgram::choosesCollector)) {
+      words.removeIf(JavaNodeProgram::choosesCollector); // Java refuses two collectors.
+    }
+    words.addAll(programOfThisProcess());
     return words;
   }
 

@@ -47,6 +47,7 @@ public final class LocalCluster implements AutoCloseable {
   private final ClusterLinks links = new ClusterLinks(this);
   private final ListedNodes listed;
   private final ClusterMembers members;
+  private final TimedFaults timedFaults;
   private volatile BiConsumer<NodeProcess, OptionalInt> endListener = (node, code) -> {};
   private final AtExit atExit = new AtExit("end of cluster", this::closeQuietly);
   private final Object launching = new Object(); // Held during the start of a process.
@@ -65,6 +66,7 @@ public final class LocalCluster implements AutoCloseable {
     boolean detached = description.detached();
     this.listed = new ListedNodes(description, registry, node -> process(node, detached));
     this.members = new ClusterMembers(this, directory);
+    this.timedFaults = new TimedFaults(this, directory);
   }
 
   private NodeProcess process(NodeDescription node, boolean detached) {
@@ -148,6 +150,11 @@ public final class LocalCluster implements AutoCloseable {
   /// Cuts and heals links between the nodes.
   public ClusterLinks links() {
     return links;
+  }
+
+  /// Kills and pauses nodes for a time.
+  public TimedFaults timedFaults() {
+    return timedFaults;
   }
 
   /// Changes the members.
@@ -250,7 +257,8 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private boolean launch(NodeProcess node) throws ClusterException {
+  /// Starts the process of a node. Returns false if it has one.
+  boolean launch(NodeProcess node) throws ClusterException {
     synchronized (launching) {
       if (ending) {
         throw isEnding();
@@ -328,6 +336,9 @@ public final class LocalCluster implements AutoCloseable {
       return;
     }
     listed.catchUp();
+    if (description().detached() && description().hasKeeper()) {
+      listed.change(FaultKeeper::end);
+    }
     Parallel.map(nodes(), NodeProcess::stop);
     noteStopped();
     if (description().ephemeral()) {

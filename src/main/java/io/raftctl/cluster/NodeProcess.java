@@ -1,5 +1,6 @@
 package io.raftctl.cluster;
 
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProcess {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
   /// The exit code of a node that its cluster does not accept as a member.
   private static final int EXPELLED = 5;
@@ -46,7 +48,7 @@ public final class NodeProcess {
   // Without a session of their own, the nodes share the terminal of their parent, but must ignore
   // Ctrl-C and Ctrl-Z.
   private static final String ATTACHED_TRAP = "trap '' INT TSTP; ";
-  private static final String DETACHED_TRAP = "trap '' INT TSTP HUP; ";
+  static final String DETACHED_TRAP = "trap '' INT TSTP HUP; ";
 
   /// The settings of `raftctl node` that the user may have set for another node. Nodes of a local
   /// cluster get theirs by their command lines only. Other settings, such as
@@ -94,6 +96,7 @@ public final class NodeProcess {
   private static final class Running {
     final ProcessIdentity identity;
     final CompletableFuture<OptionalInt> exit;
+    final boolean isChild;
     volatile boolean endExpected;
 
     /// Whether this session has paused the process. On Linux, [ProcessStat] says more.
@@ -105,9 +108,18 @@ public final class NodeProcess {
     /// are sent.
     final List<Request> delayed = new ArrayList<>();
 
-    Running(ProcessIdentity identity, CompletableFuture<OptionalInt> exit) {
+    Running(ProcessIdentity identity, CompletableFuture<OptionalInt> exit, boolean isChild) {
       this.identity = identity;
       this.exit = exit;
+      this.isChild = isChild;
+    }
+
+    /// Java reports the end of a process that is no child up to five seconds late.
+    boolean hasEnded() {
+      if (!isChild && !exit.isDone() && !identity.alive()) {
+        exit.complete(OptionalInt.empty());
+      }
+      return exit.isDone();
     }
 
     void releaseGuard() {
@@ -174,7 +186,7 @@ public final class NodeProcess {
   /// The process, or null if it has ended or never started.
   private @Nullable Running alive() {
     Running now = running;
-    return now == null || now.exit.isDone() ? null : now;
+    return now == null || now.hasEnded() ? null : now;
   }
 
   public State state() {
@@ -184,7 +196,7 @@ public final class NodeProcess {
   /// Linux reports the state of the process, which any session may have paused or resumed. On other
   /// systems, a session knows only its own pauses.
   private static State state(@Nullable Running process) {
-    if (process == null || process.exit.isDone()) {
+    if (process == null || process.hasEnded()) {
       return State.DOWN;
     }
     boolean paused =
@@ -211,6 +223,7 @@ public final class NodeProcess {
     List<String> words = command.in(cluster);
     try {
       Files.deleteIfExists(directory.readyFile(id()));
+      TimedFaults.forget(directory, id());
       logStart = Files.exists(node.log()) ? Files.size(node.log()) : 0;
       ProcessBuilder builder =
           inOwnSession(detached ? DETACHED_TRAP : ATTACHED_TRAP, words)
@@ -224,7 +237,8 @@ public final class NodeProcess {
       watch(
           new Running(
               ProcessIdentity.of(process.toHandle()),
-              process.onExit().thenApply(ended -> OptionalInt.of(ended.exitValue()))));
+              process.onExit().thenApply(ended -> OptionalInt.of(ended.exitValue())),
+              true));
     } catch (IOException e) {
       throw FileErrors.failed("cannot start node " + id(), e);
     }
@@ -348,6 +362,11 @@ public final class NodeProcess {
     if (now == null) {
       return;
     }
+    // A node may still be starting, at the end of a timed kill or for another session.
+    var _ =
+        Polling.untilOrFail(
+            START_TIMEOUT,
+            () -> Files.exists(directory.readyFile(id())) || state(now) != State.RUNNING);
     synchronized (now.delayed) {
       sendDelayed();
       if (state(now) == State.PAUSED) {
@@ -395,6 +414,7 @@ public final class NodeProcess {
     if (now == null || !(now.paused || state(now) == State.PAUSED)) {
       return false;
     }
+    TimedFaults.forget(directory, id());
     boolean sent = Signal.CONT.sendTo(now.identity);
     now.paused = false;
     now.releaseGuard();
@@ -407,6 +427,7 @@ public final class NodeProcess {
     if (now == null) {
       return false;
     }
+    TimedFaults.forget(directory, id());
     now.endExpected = true;
     signal.sendTo(now.identity);
     if (signal == Signal.TERM) {
@@ -431,7 +452,7 @@ public final class NodeProcess {
     Optional<ProcessHandle> process = listed.running();
     if (process.isPresent()) {
       var exit = process.get().onExit().thenApply(ended -> OptionalInt.empty());
-      watch(new Running(listed, exit));
+      watch(new Running(listed, exit, false));
     }
   }
 
@@ -450,11 +471,11 @@ public final class NodeProcess {
   /// Returns false after the timeout. An interrupt does not end the wait, because the next step may
   /// be to kill the process.
   private static boolean waitForEnd(Running process, Duration timeout) {
-    return process
-        .exit
-        .thenApply(_ -> true)
-        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+    Deadline deadline = Deadline.after(timeout);
+    while (!process.hasEnded() && !deadline.isOver()) {
+      process.exit.thenApply(_ -> true).completeOnTimeout(false, 10, TimeUnit.MILLISECONDS).join();
+    }
+    return process.hasEnded();
   }
 
   /// The last lines that the process has printed since its start.

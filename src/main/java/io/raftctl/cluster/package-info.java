@@ -14,6 +14,9 @@
 /// `ClusterRegistry` lists the clusters of a user. The package `observed` asks the nodes for their
 /// state.
 ///
+/// The `FaultKeeper` of a cluster runs the `FaultRequests` of other processes, and ends
+/// `TimedFaults`. Nodes end timed faults of their links themselves.
+///
 /// A `ProcessIdentity` has the pid and the start time of a process, so that signals do not reach a
 /// later process with the same pid. `ProcessStat` has the state of a process on Linux. This package
 /// starts `raftctl node` as a program and never imports the node.

@@ -4,12 +4,11 @@ import static io.raftctl.script.Verb.Kind.OTHER;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
+import io.raftctl.script.ClusterVerbs;
 import io.raftctl.script.Line;
-import io.raftctl.script.Times;
 import io.raftctl.script.Verb;
 import io.raftctl.simulation.script.Action;
 import io.raftctl.simulation.script.ActionReader;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,9 +18,8 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
   List<Verb> all() {
     List<Verb> verbs = new ArrayList<>();
     verbs.add(OTHER.verb("rot NODE INDEX", "Damage an entry of a node that is down", this::rot));
-    verbs.add(
-        Verb.Kind.NODES.verb(
-            "delay NODE… TIME|off", "Delay the messages that nodes send", this::delay));
+    Verb shared = ClusterVerbs.DELAY;
+    verbs.add(new Verb(shared.kind(), shared.usage(), shared.description(), this::delay));
     verbs.add(OTHER.verb("settle", "End all faults, and check that the nodes agree", this::settle));
     for (ActionReader.Syntax action : ActionReader.Syntax.values()) {
       verbs.add(OTHER.verb(action.usage(), action.description(), this::perform));
@@ -44,18 +42,10 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
 
   /// With a time alone, the line is the setting for all links.
   private void delay(Line line) throws ClusterException {
-    List<String> words = line.words(1, Integer.MAX_VALUE);
-    if (words.size() == 1) {
+    if (line.words().size() == 1) {
       setup.set(line);
-      return;
-    }
-    Duration time = words.getLast().equals("off") ? Duration.ZERO : Times.of(words.getLast());
-    for (String id : cluster.select(words.subList(0, words.size() - 1))) {
-      cluster.world().delay(new NodeId(id), ScenarioCluster.micros(time));
-      line.print(
-          time.isZero()
-              ? "node " + id + " sends without a delay"
-              : "node " + id + " sends with a delay of " + Times.text(time));
+    } else {
+      ClusterVerbs.DELAY.body().run(line);
     }
   }
 

@@ -240,6 +240,12 @@ public final class ScenarioCluster implements Cluster {
   }
 
   @Override
+  public boolean delay(String id, Duration by) {
+    world().delay(new NodeId(id), micros(by));
+    return true;
+  }
+
+  @Override
   public void heal() {
     world().perform(new Action.Heal());
     world().nodes().forEach(node -> world().delay(node, 0));

@@ -52,6 +52,17 @@ public interface Cluster extends NodeSelector {
     return false;
   }
 
+  /// The same cluster, on which kills, stops, pauses, cuts and delays end after this time.
+  default Cluster lasting(Duration time) throws ClusterException {
+    throw ClusterException.usage(
+        "--for works on real clusters only", "end the fault with a later line, after 'sleep'");
+  }
+
+  /// Whether [#lasting] works.
+  default boolean hasTimedFaults() {
+    return false;
+  }
+
   boolean kill(String id) throws ClusterException;
 
   boolean stop(String id) throws ClusterException;
@@ -74,6 +85,10 @@ public interface Cluster extends NodeSelector {
   /// Cuts the links from each sender to each receiver, in addition to earlier cuts.
   void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException;
 
+  /// Delays the messages that a node sends; zero ends the delay.
+  boolean delay(String id, Duration by) throws ClusterException;
+
+  /// Ends all cuts and delays.
   void heal() throws ClusterException;
 
   /// Starts a node and waits until it votes. Returns its id, with its address if users can reach

@@ -3,6 +3,7 @@ package io.raftctl.script;
 import static io.raftctl.script.Verb.Kind.NODES;
 
 import io.raftctl.api.Convergence;
+import io.raftctl.api.FaultLimits;
 import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
@@ -19,8 +20,8 @@ public final class ClusterVerbs {
 
   static final List<Verb> ALL =
       List.of(
-          onEach("kill", "Kill nodes, as a crash would", "killed", "is down", Cluster::kill),
-          onEach("stop", "Stop nodes gracefully", "stopped", "is down", Cluster::stop),
+          timed(onEach("kill", "Kill nodes, as a crash would", "killed", "is down", Cluster::kill)),
+          timed(onEach("stop", "Stop nodes gracefully", "stopped", "is down", Cluster::stop)),
           onEach(
               "start",
               "Start nodes that are down",
@@ -30,15 +31,20 @@ public final class ClusterVerbs {
           onEach(
               "restart", "Stop nodes and start them again", "restarted", "", ClusterVerbs::restart),
           onEach("resume", "End a pause", "resumed", "is not paused", Cluster::resume),
-          NODES.verb(
-              "pause NODE…", "Freeze nodes; their connections stay open", ClusterVerbs::pause),
-          NODES.verb(
-              "partition NODE… | NODE…",
-              "Cut all links between the sides",
-              ClusterVerbs::partition),
-          NODES.verb(
-              "cut NODE [>] NODE", "Cut a link; with > in this direction only", ClusterVerbs::cut),
-          NODES.verb("heal", "Heal all links", ClusterVerbs::heal),
+          timed(
+              NODES.verb(
+                  "pause NODE…", "Freeze nodes; their connections stay open", ClusterVerbs::pause)),
+          timed(
+              NODES.verb(
+                  "partition NODE… | NODE…",
+                  "Cut all links between the sides",
+                  ClusterVerbs::partition)),
+          timed(
+              NODES.verb(
+                  "cut NODE [>] NODE",
+                  "Cut a link; with > in this direction only",
+                  ClusterVerbs::cut)),
+          NODES.verb("heal", "Heal all links, and end all delays", ClusterVerbs::heal),
           NODES.verb("clock NODE… TIME", "Make clocks jump ahead", ClusterVerbs::clock),
           NODES.verb("sleep TIME", "Wait for this time", ClusterVerbs::sleep),
           NODES.verb(
@@ -50,6 +56,16 @@ public final class ClusterVerbs {
           NODES.verb(
               "remove-node NODE…", "Remove nodes from the cluster for good", ClusterVerbs::remove));
 
+  /// Each kind of cluster adds this verb itself, because `delay TIME` is a setting of scenarios.
+  public static final Verb DELAY =
+      timed(
+          NODES.verb(
+              "delay NODE… TIME|off", "Delay the messages that nodes send", ClusterVerbs::delay));
+
+  static final String TIMED_HINT =
+      "kill, stop, pause, partition, cut, delay and block take --for TIME, and then end by"
+          + " themselves";
+
   private static final Duration WAIT_DEFAULT = Duration.ofSeconds(10);
   private static final String STATUS_HINT = "status shows the state of the nodes";
 
@@ -59,6 +75,18 @@ public final class ClusterVerbs {
   }
 
   private ClusterVerbs() {}
+
+  /// The same verb with the option `--for TIME`.
+  private static Verb timed(Verb fault) {
+    return new Verb(
+        fault.kind(),
+        fault.usage(),
+        fault.description(),
+        line -> {
+          line.takeTime();
+          fault.body().run(line);
+        });
+  }
 
   private static Verb onEach(
       String name, String description, String done, String otherwise, Action action) {
@@ -74,7 +102,7 @@ public final class ClusterVerbs {
     for (String id : line.cluster.select(nodes)) {
       requireNoInterrupt("node " + id + " was " + done, "");
       if (action.on(line.cluster, id)) {
-        line.print(done + " " + id);
+        line.print(done + " " + id, id);
       } else if (!nodes.contains(NodeSelector.ALL)) {
         throw ClusterException.negative("node " + id + " " + otherwise, "");
       }
@@ -111,6 +139,7 @@ public final class ClusterVerbs {
     List<List<String>> sides =
         PartitionSides.of(line.words(), cluster.ids(), word -> cluster.select(List.of(word)));
     cluster.partition(sides);
+    line.data.put("sides", sides);
     line.print("partitioned " + PartitionSides.describe(sides));
   }
 
@@ -137,9 +166,32 @@ public final class ClusterVerbs {
     line.print("cut " + String.join(" ", from) + between + String.join(" ", to));
   }
 
+  private static void delay(Line line) throws ClusterException {
+    List<String> words = line.words(2, Integer.MAX_VALUE);
+    // `delay 1 2` without its time must not delay node 1 by two seconds.
+    line.require(!words.getLast().matches("[1-9][0-9]*"));
+    Duration by = words.getLast().equals("off") ? Duration.ZERO : Times.of(words.getLast());
+    if (by.compareTo(FaultLimits.DELAY_MAX) > 0) {
+      throw ClusterException.usage(
+          "a delay may be at most 1m, not " + words.getLast(), "use 'partition' to cut links");
+    }
+    String sends =
+        by.isZero() ? " sends without a delay" : " sends with a delay of " + Times.text(by);
+    List<String> nodes = words.subList(0, words.size() - 1);
+    for (String id : line.cluster.select(nodes)) {
+      if (line.cluster.delay(id, by)) {
+        line.print("node " + id + sends, id);
+      } else if (!nodes.contains(NodeSelector.ALL)) {
+        throw ClusterException.negative("node " + id + " is down", "");
+      }
+    }
+    line.data.put("delayMillis", by.toMillis());
+  }
+
   private static void heal(Line line) throws ClusterException {
     line.require(line.words().isEmpty());
     line.cluster.heal();
+    line.data.put("healed", true);
     line.print("healed");
   }
 

@@ -31,6 +31,9 @@ public interface CommandLine {
   /// @param slow the factor by which the cluster is slower than usual
   int run(List<String> words, List<String> endpoints, int slow);
 
+  /// Refuses a command whose options or arguments cannot be parsed. It does not run it.
+  void check(List<String> words) throws ClusterException;
+
   /// Reports a failure to the user as all commands do, and returns its exit code.
   int report(ClusterException failure);
 }

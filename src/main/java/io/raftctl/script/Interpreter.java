@@ -119,6 +119,9 @@ public final class Interpreter {
       out.println("  %-29s  %s".formatted(verb.usage(), verb.description().get()));
     }
     out.println(Line.NODE_HINT + ". A # starts a comment.");
+    if (cluster.hasTimedFaults()) {
+      out.println(ClusterVerbs.TIMED_HINT + ".");
+    }
   }
 
   private Result explain(Verb verb) throws ClusterException {

@@ -1,18 +1,30 @@
 package io.raftctl.script;
 
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.FaultLimits;
 import io.raftctl.client.ClusterException;
 import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One line while it runs: its arguments, its cluster, its output and its result.
 public final class Line {
   static final String NODE_HINT = "NODE is an id, leader or follower, and NODE… may be all";
 
-  final Cluster cluster;
+  /// After [#takeTime], its faults end by themselves.
+  Cluster cluster;
+
+  /// The result for `-o json`.
+  final JsonObject data = new JsonObject();
+
   private final PrintStream out;
   private final Verb verb;
-  private final List<String> words;
+  private List<String> words;
+  private String lasts = ""; // The end of each printed line.
   private final @Nullable String at;
   Interpreter.Result result = Interpreter.Result.DONE;
 
@@ -60,7 +72,40 @@ public final class Line {
   }
 
   public void print(String text) {
-    out.println(text);
+    out.println(text + lasts);
+  }
+
+  /// Prints the effect on one node.
+  void print(String text, String id) {
+    print(text);
+    data.putIfAbsent("nodes", new JsonArray());
+    data.getArray("nodes").add(new JsonObject(Map.of("id", id)));
+  }
+
+  /// Takes `--for TIME` out of the words of a fault, if it is there.
+  void takeTime() throws ClusterException {
+    List<String> rest = new ArrayList<>();
+    words.forEach(
+        word ->
+            rest.addAll(word.startsWith("--for=") ? List.of(word.split("=", 2)) : List.of(word)));
+    int option = rest.indexOf("--for");
+    if (option < 0) {
+      return;
+    }
+    if (option != rest.lastIndexOf("--for") || option == rest.size() - 1) {
+      throw ClusterException.usage("--for needs one time", "for example: --for 5s");
+    }
+    String text = rest.get(option + 1);
+    Duration time = Times.of(text);
+    if (time.toMillis() < 1 || time.compareTo(FaultLimits.TIME_MAX) > 0) {
+      throw ClusterException.usage(
+          "--for must be from 1ms to 24h, not " + text, "for example: --for 5s");
+    }
+    rest.subList(option, option + 2).clear();
+    words = rest;
+    cluster = cluster.lasting(time);
+    lasts = " for " + Times.text(time);
+    data.put("forMillis", time.toMillis());
   }
 
   /// Sets the exit code of a line that has printed its result itself.

@@ -46,12 +46,12 @@ final class PartitionSides {
     return String.join(" | ", groups.stream().map(group -> String.join(" ", group)).toList());
   }
 
-  /// Accepts `1,2|3` for `1 2 | 3`.
+  /// Accepts `1,2|3` and the one word `'1 2 | 3'` for `1 2 | 3`.
   private static List<String> separated(List<String> words) {
     List<String> parts = new ArrayList<>();
     for (String word : words) {
-      for (String part : word.splitWithDelimiters("[|,]", 0)) {
-        if (!part.isEmpty() && !part.equals(",")) {
+      for (String part : word.splitWithDelimiters("[|, ]", 0)) {
+        if (!part.isBlank() && !part.equals(",")) {
           parts.add(part);
         }
       }

@@ -20,13 +20,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A local cluster of node processes. It adds the commands of raftctl, and the verbs for its page.
-public record ProcessCluster(LocalCluster local, CommandLine commandLine, ClusterPages pages)
+///
+/// @param lasts the time after which faults end by themselves; null if they do not
+public record ProcessCluster(
+    LocalCluster local, CommandLine commandLine, ClusterPages pages, @Nullable Duration lasts)
     implements Cluster {
   private static final List<String> SIMULATED_ONLY =
       List.of("seed", "features", "message-bytes", "snapshot-bytes", "rot");
 
   // Long enough for an election, such as after the removal of a leader.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
+
+  public ProcessCluster(LocalCluster local, CommandLine commandLine, ClusterPages pages) {
+    this(local, commandLine, pages, null);
+  }
 
   /// Whether the prompt has a verb of this name that acts on its cluster, such as `kill`.
   public static boolean hasVerb(String name) {
@@ -42,6 +49,7 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
   @Override
   public List<Verb> verbs() {
     List<Verb> verbs = new ArrayList<>();
+    verbs.add(ClusterVerbs.DELAY);
     verbs.add(NODES.verb("open", "Open the live page in a browser", this::open));
     verbs.add(
         NODES.verb(
@@ -96,18 +104,14 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
   @Override
   public ClusterException unknownVerb(String word, Collection<String> known) {
     if (SIMULATED_ONLY.contains(word)) {
-      return simulatedOnly("'" + word + "'");
+      return ClusterException.usage(
+          "'" + word + "' works on simulated clusters only", "see 'raftctl scenario'");
     }
     return commandLine.needsShell(word)
         ? ClusterException.usage(
             "'" + word + "' does not work at the prompt", "run 'raftctl " + word + "' in a shell")
         : ClusterException.usage(
             "no command '" + word + "'", Nearest.hint(word, known, "help lists the commands"));
-  }
-
-  private static ClusterException simulatedOnly(String feature) {
-    return ClusterException.usage(
-        feature + " works on simulated clusters only", "see 'raftctl scenario'");
   }
 
   @Override
@@ -138,13 +142,25 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
   }
 
   @Override
+  public Cluster lasting(Duration time) {
+    return new ProcessCluster(local, commandLine, pages, time);
+  }
+
+  @Override
+  public boolean hasTimedFaults() {
+    return true;
+  }
+
+  @Override
   public boolean kill(String id) throws ClusterException {
-    return local.kill(node(id));
+    NodeProcess node = node(id);
+    return local.timedFaults().begin(node, NodeProcess.State.DOWN, lasts, () -> local.kill(node));
   }
 
   @Override
   public boolean stop(String id) throws ClusterException {
-    return local.stop(node(id));
+    NodeProcess node = node(id);
+    return local.timedFaults().begin(node, NodeProcess.State.DOWN, lasts, () -> local.stop(node));
   }
 
   @Override
@@ -154,10 +170,10 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
 
   @Override
   public boolean pause(String id, @Nullable Duration time) throws ClusterException {
-    if (time != null) {
-      throw simulatedOnly("'pause' with a time");
-    }
-    return node(id).pause();
+    NodeProcess node = node(id);
+    return local
+        .timedFaults()
+        .begin(node, NodeProcess.State.PAUSED, time == null ? lasts : time, node::pause);
   }
 
   @Override
@@ -181,17 +197,29 @@ public record ProcessCluster(LocalCluster local, CommandLine commandLine, Cluste
 
   @Override
   public void partition(List<List<String>> sides) throws ClusterException {
-    local.links().partition(sides);
+    if (lasts == null) {
+      local.links().partition(sides);
+    } else {
+      local.links().partition(sides, lasts);
+    }
   }
 
   @Override
   public void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException {
-    local.links().cut(from, to, bothWays);
+    local.links().cut(from, to, bothWays, lasts);
+  }
+
+  @Override
+  public boolean delay(String id, Duration by) throws ClusterException {
+    return local.links().delay(id, by, lasts);
   }
 
   @Override
   public void heal() throws ClusterException {
     local.links().heal();
+    for (String id : ids()) {
+      var _ = local.links().delay(id, Duration.ZERO, null);
+    }
   }
 
   @Override

@@ -204,6 +204,14 @@ public final class ScriptRunner {
     return result;
   }
 
+  /// The line that runs first for this one: that behind a valid `repeat`, or itself.
+  static String firstRun(String line) {
+    Matcher repeated = REPEATED.matcher(line);
+    return repeated.matches() && !isOwn(repeated.group(2))
+        ? repeated.group(2).replace("{}", "1")
+        : line;
+  }
+
   private static boolean isOwn(String line) {
     List<String> words = words(line);
     return !words.isEmpty() && OWN.contains(words.getFirst());

@@ -10,6 +10,9 @@
 /// `Cluster`, and each kind of cluster adds verbs of its own. `ScriptRunner` stops a script at the
 /// first failure, or if the `Transcript` of a line does not match an `Expectation`.
 ///
+/// `ShellFaults` runs verbs for commands such as `raftctl kill`. `ScriptCheck` finds the mistakes
+/// of a script without running it.
+///
 /// This package never imports the command line, picocli, JLine, gRPC or Netty.
 @NullMarked
 package io.raftctl.script;

@@ -89,6 +89,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
         quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens().list().json())),
         blocking("POST /v1/tokens", OPERATE, admin::createToken),
         blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
+        blocking("POST /v1/delay", BREAK, admin::delay),
         blocking("POST /v1/block", BREAK, (request, _) -> admin.changeLinks(request, true)),
         blocking("POST /v1/unblock", BREAK, (request, _) -> admin.changeLinks(request, false)));
   }

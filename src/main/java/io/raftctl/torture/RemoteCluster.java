@@ -135,7 +135,7 @@ final class RemoteCluster {
       String id = voters.get(i);
       String other = voters.get((i + 1) % voters.size());
       Endpoints node = Endpoints.parse(Objects.requireNonNull(addresses.get(id), id), "-e");
-      BlockedLinks _ = new AdminClient(node, TIMEOUT).setLink(id, other, false);
+      BlockedLinks _ = new AdminClient(node, TIMEOUT).setLink(id, other, false, null);
     }
   }
 

@@ -1,18 +1,20 @@
 package io.raftctl.transport;
 
 import io.raftctl.raft.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The links that are cut at this node. The core does not know about them: the transport checks
-/// them before it sends a message to a peer and before it delivers one from a peer. So a cut also
-/// affects open connections.
+/// The links that are cut at this node, and the delay of its messages. The core does not know about
+/// them: the transport checks them before it sends a message to a peer and before it delivers one
+/// from a peer. So a cut also affects open connections.
 ///
 /// Any thread may read and change them. While no link is cut, a check costs one volatile read. The
 /// cuts are kept in memory only, so a restart restores all links.
 public final class LinkFaults {
   private final NodeId self;
   private volatile Cuts cuts = Cuts.NONE;
+  private volatile Duration delay = Duration.ZERO;
 
   /// @param everything whether all links of the node are cut
   /// @param links single directions that are cut in addition, in order
@@ -56,6 +58,20 @@ public final class LinkFaults {
   /// Restores all links of this node.
   public synchronized void unblock() {
     cuts = Cuts.NONE;
+  }
+
+  /// Ends [#block()]. Single directions stay cut.
+  public synchronized void endBlock() {
+    cuts = new Cuts(false, cuts.links);
+  }
+
+  /// The time for which this node holds back each message that it sends.
+  public Duration delay() {
+    return delay;
+  }
+
+  public void delay(Duration time) {
+    delay = time;
   }
 
   /// Cuts one direction of one link.

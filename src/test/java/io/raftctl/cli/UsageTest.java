@@ -34,8 +34,8 @@ class UsageTest {
         "frobnicate            | unknown command 'frobnicate'; see 'raftctl help'",
         "help stauts           | unknown command 'stauts'; did you mean 'status'?",
         "set k v               | unknown command 'set'; did you mean 'put'?",
-        "kill leader           | unknown command 'kill'; it works at the prompt of a local cluster,"
-            + " which 'raftctl local-cluster attach' opens",
+        "restart leader        | unknown command 'restart'; it works at the prompt of a local"
+            + " cluster, which 'raftctl local-cluster attach' opens",
         "attach                | unknown command 'attach'; did you mean 'local-cluster attach'?",
         "get k --json          | get: unknown option '--json'; use -o json for JSON",
         "get k --write-out=json | get: unknown option '--write-out=json'; use -o json for JSON",

@@ -152,12 +152,12 @@ class ClusterClientTest {
   void unansweredBlockIsIndeterminate() throws Exception {
     try (ScriptedNode paused = ScriptedNode.leader(_ -> new Reply.Silence())) {
       ClusterClient client = client(Duration.ofSeconds(1), paused.endpoint());
-      Problem problem = problem(() -> new AdminClient(client).setLinks("1", true));
+      Problem problem = problem(() -> new AdminClient(client).setLinks("1", true, null));
       assertThat(problem.code()).isEqualTo(ErrorCode.INDETERMINATE);
       assertThat(problem.message()).startsWith("whether node 1 has changed its links is unknown: ");
     }
     ClusterClient client = client(Duration.ofSeconds(1), closedPort());
-    assertThat(problem(() -> new AdminClient(client).setLinks("1", true)).code())
+    assertThat(problem(() -> new AdminClient(client).setLinks("1", true, null)).code())
         .isEqualTo(ErrorCode.UNAVAILABLE);
   }
 

@@ -3,11 +3,13 @@ package io.raftctl.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.cluster.ClusterDirectory;
 import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
+import io.raftctl.cluster.FaultKeeper;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ShellNode;
@@ -314,12 +316,14 @@ class ProcessClusterTest {
   }
 
   @Test
-  void pauseWithATimeNeedsASimulatedCluster() {
-    assertThat(runner.run("pause 1 5s").exitCode()).isEqualTo(2);
-    assertThat(commandLine.reports)
-        .containsExactly(
-            "'pause' with a time works on simulated clusters only; see 'raftctl scenario'");
-    assertThat(cluster.running()).containsExactly("1", "2", "3");
+  void faultsWithATimeEndByThemselves() throws Exception {
+    new FaultKeeper(cluster, _ -> new JsonObject()).start();
+    for (String line : List.of("pause 1 50ms", "kill 2 --for 50ms", "stop --for=0.05 3")) {
+      assertThat(runner.run(line).exitCode()).as(line).isZero();
+    }
+
+    assertThat(out.toString(UTF_8)).isEqualTo("paused 1\nkilled 2 for 50ms\nstopped 3 for 50ms\n");
+    Await.until("all run again", () -> cluster.running().size() == 3);
   }
 
   @Test

@@ -38,6 +38,9 @@ public final class RecordedCommandLine implements CommandLine {
   }
 
   @Override
+  public void check(List<String> words) {}
+
+  @Override
   public int report(ClusterException failure) {
     reports.add(failure.problem().message() + "; " + failure.problem().hint());
     return failure.problem().code() == ErrorCode.NEGATIVE ? 1 : 2;

@@ -1,12 +1,22 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.FaultLimits;
 import io.raftctl.script.Times;
 import java.math.BigDecimal;
 import java.time.Duration;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// The times that options take, within their limits: `300ms`, `5s`, `1.5s`, `2m`.
 public final class Durations {
   private Durations() {}
+
+  /// Declares the option `--for` of a fault.
+  public static OptionSpec ofFault(Syntax syntax) {
+    return syntax.duration(
+        "--for",
+        "Return at once, and let the fault end by itself after this time.",
+        text -> parse(text, FaultLimits.TIME_MAX.toHours() + "h"));
+  }
 
   /// @throws IllegalArgumentException if the text is not a duration from 1 ms to 10 minutes
   public static Duration parse(String text) {

@@ -10,6 +10,7 @@ import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.ClusterJson;
 import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
+import io.raftctl.cluster.FaultKeeper;
 import io.raftctl.cluster.JavaNodeProgram;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
@@ -18,6 +19,7 @@ import io.raftctl.script.CommandLine;
 import io.raftctl.script.Interpreter;
 import io.raftctl.script.ProcessCluster;
 import io.raftctl.script.ScriptRunner;
+import io.raftctl.script.ShellFaults;
 import io.raftctl.script.Transcript;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -57,22 +59,41 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     if (script == null || script.equals("-")) {
       return new Input(TextInput.lines(report.console().in()), report.console().inputName());
     }
+    return new Input(new BufferedReader(new StringReader(read(script, "--script"))), script);
+  }
+
+  /// The text of a script.
+  ///
+  /// @param option the option that has named it
+  String read(String script, String option) throws ClusterException {
     try {
-      String text = TextInput.read(report.console().directory().resolve(script));
-      return new Input(new BufferedReader(new StringReader(text)), script);
+      return TextInput.read(report.console().directory().resolve(script));
     } catch (CharacterCodingException e) {
       throw ClusterException.usage(script + " is not valid UTF-8", TextInput.ADVICE);
     } catch (NoSuchFileException e) {
-      throw ClusterException.local("there is no file " + script, "check the name after --script");
+      throw ClusterException.local("there is no file " + script, "check the name after " + option);
     } catch (IOException e) {
       throw ClusterException.local(
           "cannot read " + script + ": " + FileErrors.reason(e), "name a readable file");
     }
   }
 
+  /// Makes this process run the faults of commands such as `raftctl kill`.
+  FaultKeeper keeper(LocalCluster cluster) throws ClusterException {
+    return new FaultKeeper(
+        cluster,
+        words -> {
+          try (SessionPages pages = new SessionPages(cluster, report.console())) {
+            return ShellFaults.run(
+                new ProcessCluster(cluster, commandLine.apply(report), pages), words);
+          }
+        });
+  }
+
   /// Runs the lines on a cluster that ends with this process.
   ExitCode supervise(LocalCluster cluster, Input input) throws ClusterException, IOException {
     try (cluster) {
+      keeper(cluster).start();
       if (input.lines() != null) {
         awaitLeader(cluster);
       } else if (cluster.description().slow() == 1) {

@@ -28,8 +28,7 @@ public final class LocalClusterCommand extends Subcommand {
   static final String DATA_FOLDER = "raftctl-data";
 
   static final String PAPER_HELP =
-      "Run without PreVote and CheckQuorum, as in the Raft paper: a leader that is cut off does not"
-          + " step down.";
+      "No PreVote and CheckQuorum: a cut-off leader does not step down.";
 
   private static final String DEFAULT_NAME = "local";
 
@@ -54,10 +53,7 @@ public final class LocalClusterCommand extends Subcommand {
               + " (default: $RAFTCTL_BASE_PORT, else 7001 or the next free ports).");
   private final OptionSpec slow =
       syntax.integer(
-          "--slow",
-          "N",
-          "Let everything take N times as long, up to 50, so that people can follow. With 20, a"
-              + " message takes 0.2s.");
+          "--slow", "N", "Let everything take N times as long, up to 50, for demonstrations.");
   private final OptionSpec paper = syntax.flag("--paper", PAPER_HELP);
   private final OptionSpec tls =
       syntax.flag("--tls", "Use TLS, with certificates that are made for this cluster.");

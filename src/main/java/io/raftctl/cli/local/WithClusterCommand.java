@@ -8,6 +8,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
+import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.ClusterDirectory;
 import io.raftctl.cluster.ClusterPlan;
 import io.raftctl.cluster.ClusterRegistry;
@@ -15,13 +16,16 @@ import io.raftctl.cluster.JavaNodeProgram;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.Ports;
 import io.raftctl.repl.PassedSignals;
+import io.raftctl.script.CommandLine;
 import io.raftctl.security.ClientCredentials;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `with-cluster`: runs a command, such as a test, with a temporary cluster.
@@ -41,6 +45,7 @@ public final class WithClusterCommand extends Subcommand {
           "ETCDCTL_DISCOVERY_SRV");
 
   private final IntConsumer exit;
+  private final Function<Report, CommandLine> commandLine;
   private final ChildCommand command = new ChildCommand(syntax, 0, "The command to run, after --.");
   private final OptionSpec nodes =
       syntax.integer("-n,--nodes", "N", "Number of nodes (default: 3).");
@@ -48,11 +53,15 @@ public final class WithClusterCommand extends Subcommand {
       syntax.flag(
           "--keep-on-failure",
           "Keep the data and logs of the nodes if the command fails, and print where they are.");
+  private final OptionSpec faults =
+      syntax.file("--faults", "FILE", "Run this script of faults beside the command.");
   private final OptionSpec paper = syntax.flag("--paper", LocalClusterCommand.PAPER_HELP);
   private final ProgramOptions program = new ProgramOptions(syntax, "the built-in store");
 
   /// @param exit ends this process with the exit code of the command
-  public WithClusterCommand(IntConsumer exit) {
+  /// @param commandLine all other commands, for scripts of faults
+  public WithClusterCommand(IntConsumer exit, Function<Report, CommandLine> commandLine) {
+    this.commandLine = commandLine;
     this.exit = exit;
   }
 
@@ -64,6 +73,10 @@ public final class WithClusterCommand extends Subcommand {
     Starts nodes on free ports of this machine, runs the command, and removes the nodes and
     their data. The exit code is that of the command. The command finds the nodes in
     RAFTCTL_ENDPOINTS and ETCDCTL_ENDPOINTS, as HOST:PORT,HOST:PORT,…
+
+        The command may break the cluster, with 'raftctl kill' and the like. A script of --faults
+        has lines of the prompt, such as 'sleep 1s' and 'pause leader --for 2s', and ends with the
+        command. If a line fails and the command succeeds, the exit code is 6.
 
     Examples:
       raftctl with-cluster -- sh -c 'raftctl put k v && raftctl get k'
@@ -78,10 +91,18 @@ public final class WithClusterCommand extends Subcommand {
       return report.misused("with-cluster needs a command", "put it after --");
     }
     program.check(Map.of());
+    ClusterPlan plan = plan();
+    ClusterSession session = new ClusterSession(report, commandLine, false);
+    String file = faults.getValue();
+    FaultScript script =
+        file == null
+            ? null
+            : new FaultScript(session, file, plan.nodes().orElse(ClusterPlan.NODES_DEFAULT));
     int code;
-    try (LocalCluster cluster = start(ClusterRegistry.ofUser(report.console().env()))) {
+    try (LocalCluster cluster = start(plan, ClusterRegistry.ofUser(report.console().env()))) {
+      session.keeper(cluster).start();
       ClusterSession.awaitLeader(cluster);
-      code = run(words, cluster, report);
+      code = run(words, cluster, script, report);
     }
     if (code != 0) {
       exit.accept(code);
@@ -89,7 +110,7 @@ public final class WithClusterCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private LocalCluster start(ClusterRegistry registry) throws ClusterException {
+  private ClusterPlan plan() throws ClusterException {
     // The process id makes the name unique among running clusters.
     String name = "with-cluster-" + ProcessHandle.current().pid();
     OptionalInt count = LocalClusterCommand.number(nodes);
@@ -105,42 +126,53 @@ public final class WithClusterCommand extends Subcommand {
             Options.isSet(paper),
             OptionalInt.of(Ports.randomBase()));
     plan.check(); // Before a directory is created.
+    return plan;
+  }
+
+  private LocalCluster start(ClusterPlan plan, ClusterRegistry registry) throws ClusterException {
     registry.deleteAbandoned(Path.of(System.getProperty("java.io.tmpdir")));
     return LocalCluster.start(
-        plan.in(ClusterDirectory.temporary(name)),
+        plan.in(ClusterDirectory.temporary(plan.name())),
         registry,
         JavaNodeProgram.small(),
         program.preparation(Map.of()));
   }
 
-  private int run(List<String> words, LocalCluster cluster, Report report)
+  private int run(
+      List<String> words, LocalCluster cluster, @Nullable FaultScript script, Report report)
       throws ClusterException, InterruptedException {
     CommandRun run = new CommandRun();
     PassedSignals signals = new PassedSignals();
     signals.passUserSignals();
     signals.passEndingSignals(run::end);
     try {
-      signals.passTo(
-          run.start(words, variables(cluster.description().endpoints()), report.console()));
+      signals.passTo(run.start(words, variables(cluster.description()), report.console()));
     } catch (ClusterException e) {
       report.fail(e.problem());
       return CommandRun.exitCode(e);
     }
-    int code = run.awaitEnd(); // After a signal, its children may still use the cluster.
+    if (script != null) {
+      script.start(cluster);
+    }
+    int own = run.awaitEnd(); // After a signal, its children may still use the cluster.
+    // A test that did not get its faults must not pass.
+    int code = script != null && script.end() && own == 0 ? ExitCode.FAILED.code() : own;
     if (code != 0 && Options.isSet(keep)) {
       cluster.keep();
       report.failed(
-          "the command failed with exit code " + code,
+          own == 0 ? "the script of faults failed" : "the command failed with exit code " + code,
           "the data and logs of the nodes are in " + cluster.description().directory());
     }
     return code;
   }
 
-  private static Map<String, String> variables(String endpoints) {
+  private static Map<String, String> variables(ClusterDescription cluster) {
+    String endpoints = cluster.endpoints();
     Map<String, String> variables = new TreeMap<>();
     ClientCredentials.VARIABLES.forEach(name -> variables.put(name, "")); // Unsets it.
     ETCDCTL_VARIABLES.forEach(name -> variables.put(name, ""));
     variables.put(Endpoints.VARIABLE, endpoints);
+    variables.put(LocalClusterOption.DIRECTORY_VARIABLE, cluster.directory().toString());
     variables.put("ETCDCTL_ENDPOINTS", endpoints);
     variables.put("ETCDCTL_API", "3"); // Older releases of etcdctl use version 2 without it.
     return variables;

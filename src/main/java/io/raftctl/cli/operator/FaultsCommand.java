@@ -6,6 +6,7 @@ import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -14,7 +15,9 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
+import io.raftctl.script.Times;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -34,6 +37,7 @@ public final class FaultsCommand extends Subcommand {
 
       Examples:
         raftctl block leader
+        raftctl block follower --for 5s
         raftctl block --from 1 --to 2
         raftctl block --from leader --to all
       """;
@@ -53,12 +57,14 @@ public final class FaultsCommand extends Subcommand {
   private final OptionSpec from = syntax.option("--from", "A", "The sending node of a link.");
   private final OptionSpec to = syntax.option("--to", "B", "The receiving node of a link.");
   private final @Nullable OptionSpec all;
+  private final @Nullable OptionSpec lasts;
   private final ClientOptions client;
 
   /// @param block true for `block`, false for `unblock`
   public FaultsCommand(boolean block) {
     this.block = block;
     this.all = block ? null : syntax.flag("--all", "All nodes.");
+    this.lasts = block ? Durations.ofFault(syntax) : null;
     this.client = new ClientOptions(syntax);
   }
 
@@ -83,17 +89,18 @@ public final class FaultsCommand extends Subcommand {
     }
     AdminClient cluster = client.admin(report.console());
     NodeSelector selector = NodeSelector.of(cluster.status());
-    Changes changes = new Changes(report);
+    Duration time = lasts == null ? null : lasts.getValue();
+    Changes changes = new Changes(report, time);
     if (sender == null || receiver == null) {
       for (String id : selector.select(words)) {
-        changes.make(id, () -> cluster.setLinks(id, block));
+        changes.make(id, () -> cluster.setLinks(id, block, time));
       }
       return changes.end();
     }
     for (String one : selector.select(List.of(sender))) {
       for (String other : selector.select(List.of(receiver))) {
         if (!one.equals(other)) {
-          changes.make(one + ">" + other, () -> cluster.setLink(one, other, block));
+          changes.make(one + ">" + other, () -> cluster.setLink(one, other, block, time));
         }
       }
     }
@@ -123,10 +130,12 @@ public final class FaultsCommand extends Subcommand {
   /// reported at the end, as one error.
   private final class Changes {
     private final Report report;
+    private final @Nullable Duration time;
     private final JsonArray done = new JsonArray();
     private final List<Problem> problems = new ArrayList<>();
 
-    Changes(Report report) {
+    Changes(Report report, @Nullable Duration time) {
+      this.time = time;
       this.report = report;
     }
 
@@ -135,7 +144,10 @@ public final class FaultsCommand extends Subcommand {
         BlockedLinks faults = request.send();
         done.add(json(name, faults));
         if (!report.json()) {
-          report.line(name + (block ? " blocked" : " unblocked"));
+          report.line(
+              name
+                  + (block ? " blocked" : " unblocked")
+                  + (time == null ? "" : " for " + Times.text(time)));
         }
       } catch (ClusterException e) {
         Problem of = e.problem();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /// Sends each request to exactly one node, with a short timeout.
 ///
@@ -35,8 +36,11 @@ public record NodeProbe(Duration timeout) {
   }
 
   /// Cuts one direction of one link at the node.
-  public void block(String address, String from, String to) throws ClusterException {
-    var _ = NodeClient.at(address, timeout).setLinks(true, Map.of("from", from, "to", to));
+  ///
+  /// @param time the time after which the node ends the cut; null for none
+  public void block(String address, String from, String to, @Nullable Duration time)
+      throws ClusterException {
+    var _ = NodeClient.at(address, timeout).setLinks(true, Map.of("from", from, "to", to), time);
   }
 
   /// Heals every link at the node.

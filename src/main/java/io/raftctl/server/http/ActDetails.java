@@ -19,6 +19,8 @@ final class ActDetails {
           "target", "add", "promote", "remove", "id", "name", "roles", "prefix", "node", "from",
           "to");
 
+  private static final List<String> NUMBERS = List.of("delayMillis", "forMillis");
+
   private static final List<String> OTHER_FIELDS =
       List.of(HASH, "vote", "requestId", "timeoutMillis");
 
@@ -46,7 +48,7 @@ final class ActDetails {
   }
 
   private static void addFields(byte[] body, JsonObject details) throws RequestException {
-    List<String> known = Stream.concat(FIELDS.stream(), OTHER_FIELDS.stream()).toList();
+    List<String> known = Stream.of(FIELDS, NUMBERS, OTHER_FIELDS).flatMap(List::stream).toList();
     JsonRequest json = JsonRequest.parse(body, known);
     String hash = json.string(HASH);
     if (hash != null && AccessToken.isHash(hash)) {
@@ -55,6 +57,12 @@ final class ActDetails {
     for (String name : FIELDS) {
       String value = json.string(name);
       if (value != null && !value.isEmpty()) {
+        details.put(name, value);
+      }
+    }
+    for (String name : NUMBERS) {
+      Long value = json.number(name, 0);
+      if (value != null) {
         details.put(name, value);
       }
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.FaultLimits;
 import io.raftctl.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
@@ -118,17 +119,36 @@ public record AdminRoutes(
 
   /// Cuts or heals links at the right node: the named one, the sender of the link, or this one.
   public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
-    JsonRequest json = request.json("node", "from", "to");
+    JsonRequest json =
+        cuts ? request.json("node", "from", "to", "forMillis") : request.json("node", "from", "to");
     NodeId from = json.node("from");
     NodeId to = json.node("to");
     NodeId named = json.node("node");
-    if (from == null && to == null) {
-      return ok(admin.changeLinks(named == null ? served.id() : named, null, cuts).json());
-    }
-    if (from == null || to == null || named != null) {
+    if ((from == null) != (to == null) || (from != null && named != null)) {
       throw RequestException.invalid("give either 'node', or 'from' and 'to'");
     }
-    return ok(
-        admin.changeLinks(from, RequestException.parse(() -> new Link(from, to)), cuts).json());
+    Link link =
+        from == null || to == null ? null : RequestException.parse(() -> new Link(from, to));
+    NodeId node = from != null ? from : Objects.requireNonNullElse(named, served.id());
+    Duration time = json.millis("forMillis", 1, FaultLimits.TIME_MAX);
+    if (time == null) {
+      return ok(admin.changeLinks(node, link, cuts).json());
+    }
+    // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
+    return node.equals(served.id())
+        ? ok(served.faults().cutFor(link, time).json())
+        : PassedRequest.post(
+            served.requireAddress(node), request.path(), request.body(), Limits.TIMEOUT_DEFAULT);
+  }
+
+  /// Delays the messages that this node sends.
+  public RouteResponse delay(RouteRequest request, Caller caller) {
+    JsonRequest json = request.json("delayMillis", "forMillis");
+    Duration by = json.millis("delayMillis", 0, FaultLimits.DELAY_MAX);
+    if (by == null) {
+      throw RequestException.invalid("'delayMillis' is missing");
+    }
+    served.faults().delay(by, json.millis("forMillis", 1, FaultLimits.TIME_MAX));
+    return ok(new JsonObject(Map.of("delayMillis", by.toMillis())));
   }
 }

@@ -146,6 +146,15 @@ public final class JsonRequest {
     return number;
   }
 
+  /// The milliseconds of the field, or null if it is missing.
+  @Nullable Duration millis(String name, long min, Duration max) {
+    Long millis = number(name, min);
+    if (millis != null && millis > max.toMillis()) {
+      throw RequestException.invalid("'" + name + "' may be at most " + max.toMillis());
+    }
+    return millis == null ? null : Duration.ofMillis(millis);
+  }
+
   /// The boolean of the field; false if it is missing.
   boolean flag(String name) {
     Object value = fields.getOrDefault(name, false);

@@ -1,8 +1,10 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
@@ -10,7 +12,11 @@ import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Single directions are cut only inside the process. A connection needs packets both ways, so
 /// dropping the packets of one direction would cut the other one, too.
+///
+/// A fault with a time ends by a timer of this node, so it ends even if nobody reaches the node.
+/// The timer ends only its own fault: a link stays cut while any cut of it lasts.
 public final class FaultControl {
   private final NodeId self;
   private final Set<NodeId> members;
@@ -30,6 +39,16 @@ public final class FaultControl {
   private final @Nullable PacketFilter packets;
   private final @Nullable MachineFaults machine;
   private final MessageCounts traffic;
+
+  // The faults in force, oldest first. Guarded by this.
+  private final Set<Cut> cutsInForce = new LinkedHashSet<>();
+  private final List<Delay> delays = new ArrayList<>();
+
+  /// @param link null for all links
+  /// @param end null if the cut lasts until it is healed
+  private record Cut(@Nullable Link link, @Nullable Deadline end) {}
+
+  private record Delay(Duration by, @Nullable Deadline end) {}
 
   /// @param allowed whether the node was started with `--faults`
   /// @param packets drops network packets, or null
@@ -120,7 +139,69 @@ public final class FaultControl {
       filterPackets(false);
       faults.unblock();
     }
+    if (cuts) {
+      cutsInForce.add(new Cut(link, null));
+    } else {
+      cutsInForce.removeIf(cut -> link == null || link.equals(cut.link));
+    }
     return blockedLinks();
+  }
+
+  /// Cuts links as [#change] does, for this time.
+  public synchronized BlockedLinks cutFor(@Nullable Link link, Duration time) {
+    Cut lasting = new Cut(link, null);
+    boolean wasCut = cutsInForce.contains(lasting);
+    BlockedLinks now = change(link, true);
+    if (!wasCut) {
+      cutsInForce.remove(lasting);
+    }
+    Cut timed = new Cut(link, Deadline.after(time));
+    cutsInForce.add(timed);
+    after(time, () -> end(timed));
+    return now;
+  }
+
+  private synchronized void end(Cut cut) {
+    if (!cutsInForce.remove(cut)
+        || cutsInForce.stream().anyMatch(it -> Objects.equals(it.link, cut.link))) {
+      return;
+    }
+    if (cut.link != null) {
+      faults.unblock(cut.link);
+    } else {
+      filterPackets(false);
+      faults.endBlock();
+    }
+  }
+
+  /// Delays the messages that this node sends. The newest delay in force counts.
+  ///
+  /// @param time null to replace all earlier delays for good
+  public synchronized void delay(Duration by, @Nullable Duration time) {
+    requireAllowed();
+    Delay delay = new Delay(by, time == null ? null : Deadline.after(time));
+    if (time == null) {
+      delays.clear();
+    } else {
+      after(time, () -> end(delay));
+    }
+    delays.add(delay);
+    faults.delay(by);
+  }
+
+  private synchronized void end(Delay delay) {
+    delays.remove(delay);
+    faults.delay(delays.isEmpty() ? Duration.ZERO : delays.getLast().by);
+  }
+
+  private static void after(Duration time, Runnable end) {
+    var _ =
+        Blocking.start(
+            () -> {
+              Thread.sleep(time);
+              end.run();
+              return true;
+            });
   }
 
   private void filterPackets(boolean drops) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Sends messages to peers over gRPC.
 ///
@@ -200,6 +201,19 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   @Override
   public void send(List<Message> messages) {
+    Duration delay = faults.delay();
+    if (delay.isZero()) {
+      offer(messages);
+    } else {
+      // A message for a link that is cut now is lost, even if the link heals during the delay.
+      Map<Boolean, List<Message>> isCut =
+          messages.stream().collect(Collectors.partitioningBy(it -> faults.cutsTo(it.to())));
+      offer(isCut.getOrDefault(true, List.of()));
+      io.schedule(delay, () -> offer(isCut.getOrDefault(false, List.of())));
+    }
+  }
+
+  private void offer(List<Message> messages) {
     for (Message message : messages) {
       Lanes lanes = peers.get(message.to());
       if (lanes != null) {

@@ -167,6 +167,58 @@ class WithClusterEndToEndTest {
         .assertExit(0);
   }
 
+  @Test
+  @LongRun
+  void scriptOfFaultsRunsBesideTheCommandAndEndsWithIt() throws Exception {
+    Files.writeString(
+        folder.resolve("faults"),
+        "kill leader --for 100ms\nwait converged 1m\nput done yes\nsleep 1h\n");
+    ProcessRun run =
+        order(
+                "--faults",
+                "faults",
+                "--",
+                "sh",
+                "-c",
+                "until $RAFTCTL get done 2>/dev/null; do :; done; $RAFTCTL pause all >/dev/null")
+            .run();
+
+    run.assertExit(0);
+    assertThat(run.out()).isEqualTo("yes\n");
+    assertThat(run.err()).matches("faults: killed . for 100ms\nfaults: converged .*\nfaults: OK\n");
+  }
+
+  @Test
+  @LongRun
+  void failedScriptOfFaultsFailsACommandThatSucceeds() throws Exception {
+    Files.writeString(folder.resolve("faults"), "start 1\n");
+    Process process =
+        order("-n", "1", "--faults", "faults", "--", "cat")
+            .start(folder.resolve("out"), folder.resolve("err"));
+    Await.until(
+        "the script fails",
+        () -> Files.readString(folder.resolve("err")).contains("faults, line 1 ended"));
+    process.getOutputStream().close();
+
+    assertThat(process.waitFor()).isEqualTo(6);
+  }
+
+  @Test
+  @LongRun
+  void nodesThatTheCommandHasStartedOrPausedEndWithAKilledSupervisor() throws Exception {
+    String script = "$RAFTCTL kill all && $RAFTCTL start all && $RAFTCTL pause 1 --for 1h && cat";
+    Process process =
+        order("-n", "2", "--", "sh", "-c", script)
+            .start(folder.resolve("out"), folder.resolve("err"));
+    Await.until(
+        "a node is paused", () -> Files.readString(folder.resolve("out")).contains("paused"));
+    assertThat(nodes()).hasSize(2);
+    process.destroyForcibly().waitFor();
+
+    Await.until("the nodes end", () -> nodes().isEmpty());
+    order("-n", "1", "--", "true").run().assertExit(0); // Deletes their data.
+  }
+
   /// Each cluster has its own registry, as on a build server where each job has its own home.
   @Test
   @LongRun

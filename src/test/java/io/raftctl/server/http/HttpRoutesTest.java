@@ -17,6 +17,7 @@ import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.testing.Await;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -464,6 +465,18 @@ class HttpRoutesTest {
   }
 
   @Test
+  void faultsTakeATime() throws Exception {
+    assertThat(json(server.post("/v1/block", "{\"forMillis\": 50}")))
+        .containsEntry("blocked", true);
+    Await.until("the block ends", () -> !json(server.get("/v1/status")).getBoolean("blocked"));
+
+    assertThat(json(server.post("/v1/delay", "{\"delayMillis\": 5, \"forMillis\": 50}")))
+        .containsEntry("delayMillis", 5);
+    assertThat(json(server.post("/v1/delay", "{\"delayMillis\": 60001}")))
+        .containsEntry("message", "'delayMillis' may be at most 60000");
+  }
+
+  @Test
   void linksAreCutAndHealedOverHttp() throws Exception {
     assertThat(json(server.post("/v1/block", "{\"node\": \"1\"}"))).containsEntry("blocked", true);
     assertThat(json(server.get("/v1/status"))).containsEntry("blocked", true);
@@ -488,6 +501,7 @@ class HttpRoutesTest {
         "{\"from\": \"1\"}|400|give either",
         "{\"from\": \"1\", \"to\": \"1\"}|400|a link needs two different nodes",
         "{\"node\": \"a b\"}|400|is not a node id",
+        "{\"forMillis\": 0}|400|'forMillis' must be a whole number from 1 on",
         "{\"node\": \"2\"}|503|node 2 at 127.0.0.1:1 cannot be reached",
       })
   void invalidBlockIsExplained(String body, int status, String message) throws Exception {

@@ -166,6 +166,23 @@ class PeerDeliveryTest {
   }
 
   @Test
+  void delayHoldsBackTheMessagesThatANodeSends() throws Exception {
+    List<WiredNode> pair = pair();
+    WiredNode one = pair.get(0);
+    WiredNode two = pair.get(1);
+    awaitAllArrived(one, two);
+    Message late = heartbeat(ONE, TWO);
+
+    one.faults.delay(Duration.ofHours(1));
+    one.send(late);
+    awaitArrival(two, one);
+    one.faults.delay(Duration.ofMillis(1));
+    awaitArrival(one, two);
+
+    assertThat(two.received).doesNotContain(late);
+  }
+
+  @Test
   void cutDirectionLeavesTheOtherOne() throws Exception {
     List<WiredNode> pair = pair();
     WiredNode one = pair.get(0);

@@ -1,0 +1,46 @@
+package io.raftctl.cli.local;
+
+import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.ClusterException;
+import io.raftctl.cluster.ClusterDescription;
+import io.raftctl.cluster.ClusterDirectory;
+import io.raftctl.cluster.ClusterRegistry;
+import io.raftctl.cluster.JavaNodeProgram;
+import io.raftctl.cluster.LocalCluster;
+import io.raftctl.script.CommandLine;
+import java.nio.file.Path;
+import java.util.function.Function;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/// `keep-faults`: the [io.raftctl.cluster.FaultKeeper] of a detached cluster. Only raftctl runs it.
+public final class KeepFaultsCommand extends Subcommand {
+  private final Function<Report, CommandLine> commandLine;
+  private final PositionalParamSpec directory =
+      syntax.name("0", "1", "DIR", "The directory of the cluster.");
+
+  public KeepFaultsCommand(Function<Report, CommandLine> commandLine) {
+    this.commandLine = commandLine;
+  }
+
+  @Override
+  protected String help() {
+    return "Run the faults of a detached cluster until it stops.";
+  }
+
+  @Override
+  public ExitCode run(Report report) throws ClusterException {
+    String place = directory.getValue();
+    ClusterDescription cluster =
+        ClusterDirectory.of(Path.of(place))
+            .read()
+            .filter(ClusterDescription::detached)
+            .orElseThrow(() -> ClusterException.usage("no detached cluster is in " + place, ""));
+    ClusterRegistry registry = ClusterRegistry.ofUser(report.console().env());
+    new ClusterSession(report, commandLine, false)
+        .keeper(LocalCluster.attach(cluster, registry, JavaNodeProgram.small()))
+        .run();
+    return ExitCode.DONE;
+  }
+}

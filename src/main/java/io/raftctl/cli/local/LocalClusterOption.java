@@ -1,0 +1,111 @@
+package io.raftctl.cli.local;
+
+import io.raftctl.api.Address;
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
+import io.raftctl.cli.terminal.Console;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.cluster.ClusterDescription;
+import io.raftctl.cluster.ClusterDescription.State;
+import io.raftctl.cluster.ClusterDirectory;
+import io.raftctl.cluster.ClusterRegistry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Finds the local cluster on which a fault acts: the named one, or the one that other commands
+/// would ask, or else the only detached one.
+final class LocalClusterOption {
+  /// Has the directory of the cluster of `with-cluster`, whose command may use another registry.
+  static final String DIRECTORY_VARIABLE = "RAFTCTL_CLUSTER_DIR";
+
+  private static final String LIST_HINT = "'raftctl local-cluster ls' lists all clusters";
+
+  private final OptionSpec name;
+
+  LocalClusterOption(Syntax syntax) {
+    name =
+        syntax.parsed(
+            "--name",
+            "CLUSTER",
+            "Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that"
+                + " of cluster.json, here or in a parent directory, else the only detached one).",
+            text -> {
+              if (text.isEmpty()) {
+                throw new IllegalArgumentException("the name is empty; name a cluster");
+              }
+              return text;
+            });
+  }
+
+  ClusterDescription find(Console console) throws ClusterException, IOException {
+    ClusterRegistry registry = ClusterRegistry.ofUser(console.env());
+    String named = name.getValue();
+    if (named != null) {
+      return one(
+          registry.find(named), ClusterException.usage("there is no cluster " + named, LIST_HINT));
+    }
+    Endpoints endpoints =
+        Options.read(() -> Endpoints.find(List.of(), console.env(), console.directory()));
+    ClusterException none =
+        ClusterException.unavailable(
+            "no detached cluster is running",
+            "start one with 'raftctl local-cluster --detach', or use 'raftctl with-cluster'");
+    Path directory = endpoints.localCluster();
+    if (directory != null) {
+      return one(ClusterDirectory.of(directory).read().stream().toList(), none);
+    }
+    if (endpoints.directory() != null) { // Nothing has named a node.
+      return one(
+          registry.list().stream().filter(it -> it.state() == State.DETACHED).toList(), none);
+    }
+    String own = console.env().getOrDefault(DIRECTORY_VARIABLE, "");
+    List<ClusterDescription> found =
+        own.isEmpty()
+            ? List.of()
+            : serving(endpoints, ClusterDirectory.of(Path.of(own)).read().stream().toList());
+    return one(
+        found.isEmpty() ? serving(endpoints, registry.list()) : found,
+        ClusterException.unavailable(
+            "no local cluster runs at " + endpoints + ", which " + Endpoints.VARIABLE + " names",
+            "name one with --name, or use 'raftctl block', which works on all clusters"));
+  }
+
+  private static List<ClusterDescription> serving(
+      Endpoints endpoints, List<ClusterDescription> clusters) {
+    return clusters.stream()
+        .filter(ClusterDescription::running)
+        .filter(
+            it ->
+                it.nodes().stream()
+                    .map(node -> Address.parseEndpoint(node.address()))
+                    .anyMatch(node -> endpoints.all().stream().anyMatch(node::isSameAs)))
+        .toList();
+  }
+
+  /// A detached cluster counts as running even if all its nodes were killed.
+  private static ClusterDescription one(List<ClusterDescription> found, ClusterException none)
+      throws ClusterException {
+    if (found.isEmpty()) {
+      throw none;
+    }
+    List<ClusterDescription> running =
+        found.stream().filter(it -> it.detached() || it.state() == State.SUPERVISED).toList();
+    if (running.isEmpty()) {
+      throw ClusterException.unavailable(
+          "the cluster " + found.getFirst().name() + " is not running", LIST_HINT);
+    }
+    if (running.size() > 1) {
+      throw ClusterException.usage(
+          "several clusters match",
+          "name one with --name: "
+              + running.stream()
+                  .map(it -> it.directory().toString())
+                  .collect(Collectors.joining(", ")));
+    }
+    return running.getFirst();
+  }
+}
