@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param without the rule that the nodes lacked, or null
 /// @param sharedSteps the number of first steps that the run with the rule has too
 /// @param events the events for a page; empty unless they were asked for
+/// @param eventCounts for each step, the number of events up to its end. Times cannot tell that,
+///   because many commands take no time
 /// @param harm the harm of the missing rule, or null
 /// @param failure the failure that has ended the script early, or null
 public record Story(
@@ -21,6 +23,7 @@ public record Story(
     List<Step> steps,
     int sharedSteps,
     List<Event> events,
+    List<Integer> eventCounts,
     @Nullable Harm harm,
     @Nullable Failure failure) {
 

@@ -24,6 +24,7 @@ final class Storyteller {
   private final LineNumberReader lines;
   private final List<Story.Step> steps = new ArrayList<>();
   private final List<Event> events = new ArrayList<>();
+  private final List<Integer> eventCounts = new ArrayList<>();
   private final StringBuilder paragraph = new StringBuilder();
   private Story.@Nullable Failure failure;
 
@@ -54,7 +55,8 @@ final class Storyteller {
     endParagraph();
     failure = failure == null ? ended : failure;
     int shared = sharedSteps < 0 ? steps.size() : sharedSteps;
-    return new Story(lesson.title(), without, steps, shared, events, stage.cluster.harm(), failure);
+    return new Story(
+        lesson.title(), without, steps, shared, events, eventCounts, stage.cluster.harm(), failure);
   }
 
   private Interpreter.Result command(String line) {
@@ -75,9 +77,15 @@ final class Storyteller {
   private void addCommand(String output) {
     if (commandLine == lines.getLineNumber()) {
       steps.removeLast();
+      eventCounts.removeLast();
     }
     commandLine = lines.getLineNumber();
-    steps.add(new Story.Runs(now(), written.get(commandLine - 1).strip(), output));
+    add(new Story.Runs(now(), written.get(commandLine - 1).strip(), output));
+  }
+
+  private void add(Story.Step step) {
+    steps.add(step);
+    eventCounts.add(events.size());
   }
 
   private void part() {
@@ -108,7 +116,7 @@ final class Storyteller {
 
   private void endParagraph() {
     if (!paragraph.isEmpty()) {
-      steps.add(new Story.Says(now(), paragraph.toString()));
+      add(new Story.Says(now(), paragraph.toString()));
       stage.cluster.comment(paragraph.toString());
       paragraph.setLength(0);
     }
@@ -116,9 +124,9 @@ final class Storyteller {
 
   private void atLine(int number, Question question) {
     if (number == question.line()) {
-      steps.add(new Story.Asks(now(), question));
+      add(new Story.Asks(now(), question));
     } else if (number == question.revealLine() && failure == null) {
-      steps.add(new Story.Reveals(now(), question));
+      add(new Story.Reveals(now(), question));
       check(question);
     }
   }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// no requests to other servers. Texts of clients are never read as HTML or as a script.
 public final class ClusterPage implements Consumer<Event> {
   /// The order matters: while a script loads, it may use the scripts before it.
-  private static final List<String> PARTS =
+  static final List<String> PARTS =
       List.of(
           "cluster/page.css",
           "cluster/page.html",

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.PrivateFiles;
+import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.events.Event;
 import io.raftctl.events.RepetitionFilter;
@@ -12,6 +13,7 @@ import io.raftctl.simulation.observers.RunEvents;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class PageFile {
   private final Path file;
   private final ClusterPage page = new ClusterPage();
+  private boolean isWritten;
 
   private PageFile(Path file) {
     this.file = file;
@@ -50,6 +53,26 @@ public final class PageFile {
       throw unwritable(file, e);
     }
     return new PageFile(file);
+  }
+
+  /// The directory of an option `--pages`, which is made if it is missing.
+  ///
+  /// @param name the directory as the user wrote it
+  public static Path folder(Path directory, String name) throws ClusterException, IOException {
+    if (name.isEmpty()) {
+      throw ClusterException.usage(
+          "--pages needs a directory", "name one, or '.' for the current directory");
+    }
+    Path folder = directory.resolve(name);
+    try {
+      Files.createDirectories(folder);
+    } catch (FileAlreadyExistsException e) {
+      throw new IOException(
+          "cannot write pages to " + name + ": it is not a directory; choose another one", e);
+    } catch (IOException e) {
+      throw new IOException("cannot make the directory " + name + ": " + FileErrors.reason(e), e);
+    }
+    return folder;
   }
 
   /// Checks that a file can be written, and leaves it unchanged or missing.
@@ -88,17 +111,33 @@ public final class PageFile {
 
   /// Writes the page.
   public void write(String title) throws IOException {
+    writeHtml(page.html(title));
+  }
+
+  /// Writes another page in its place.
+  public void writeHtml(String html) throws IOException {
     try {
-      write(file, page.html(title));
+      write(file, html);
+      isWritten = true;
     } catch (IOException e) {
       throw unwritable(file, e);
     }
   }
 
+  /// The file; null until a page is written.
+  public @Nullable Path written() {
+    return isWritten ? file : null;
+  }
+
   /// Writes a page without users' values, which others may read.
   public void publish(String title) throws IOException {
+    publish(file, page.html(title));
+  }
+
+  /// Writes a page that others may read.
+  public static void publish(Path file, String html) throws IOException {
     try {
-      Files.writeString(file, page.html(title), UTF_8);
+      Files.writeString(file, html, UTF_8);
     } catch (IOException e) {
       throw unwritable(file, e);
     }

@@ -2,6 +2,7 @@ package io.raftctl.cli.learn;
 
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.Console;
@@ -18,7 +19,9 @@ import io.raftctl.repl.LineEditor;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -27,6 +30,10 @@ public final class LearnCommand extends Subcommand {
   private static final String LIST_HINT = "'raftctl learn ls' lists the lessons";
 
   private final OptionSpec taskOnly = syntax.flag("--task", "Begin with the task of the lesson.");
+  private final OptionSpec open =
+      syntax.flag("--open", "Show the course or the lesson in a browser.");
+  private final OptionSpec pages =
+      syntax.option("--pages", "DIR", "Write the course or the lesson as offline pages.");
   private final PositionalParamSpec first =
       syntax.name(
           "0", "0..1", "LESSON", "A name or a file, or ls or show (default: the next lesson).");
@@ -36,7 +43,7 @@ public final class LearnCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Learn Raft in short lessons, and see what breaks without each rule.
+    Learn Raft in short lessons, by breaking its rules.
 
     A lesson tells a situation, asks for your prediction, and runs a simulated cluster.
     Then it repeats the story without one rule of Raft, and ends with a task for you.
@@ -48,6 +55,8 @@ public final class LearnCommand extends Subcommand {
       raftctl learn
       raftctl learn ls
       raftctl learn figure-8
+      raftctl learn --open
+      raftctl learn --pages course
       raftctl learn show reads > mine.raft; raftctl learn mine.raft
     """;
   }
@@ -59,6 +68,12 @@ public final class LearnCommand extends Subcommand {
     String shown = second.getValue();
     if ("show".equals(name) != (shown != null)) {
       return report.misused("name one lesson, as in 'learn NAME' or 'learn show NAME'", LIST_HINT);
+    }
+    if (Options.isSet(open) || pages.getValue() != null) {
+      return shown != null || "ls".equals(name) || Options.isSet(taskOnly)
+          ? report.misused(
+              "ls, show and --task are for the terminal", "leave out --open and --pages")
+          : writePages(report, name);
     }
     if (shown != null) {
       report.console().out().print(text(shown, report.console()));
@@ -74,6 +89,28 @@ public final class LearnCommand extends Subcommand {
     }
     boolean atTask = Options.isSet(taskOnly) || (name == null && progress.isAtTask(next));
     return teach(report, next, atTask, progress);
+  }
+
+  /// @param name null for the whole course
+  private ExitCode writePages(Report report, @Nullable String name)
+      throws ClusterException, IOException {
+    PageOpener opener = new PageOpener(report.console().env());
+    boolean isKept = pages.getValue() != null;
+    LessonPages writer =
+        new LessonPages(report, Options.valueOr(pages, opener.folder().toString()), isKept);
+    Path file;
+    if (name == null) {
+      file = writer.writeCourse();
+    } else if (!isKept && Course.NAMES.contains(name)) { // The student may go on to the next one.
+      file = writer.writeCourse().resolveSibling(LessonPages.file(name));
+    } else {
+      file = writer.write(LessonReader.read(name, text(name, report.console())));
+    }
+    if (Options.isSet(open)) {
+      opener.open(file);
+      report.print(Report.oneLine("opened " + file), JsonData.of("opened", file.toString()));
+    }
+    return ExitCode.DONE;
   }
 
   private static ExitCode list(Report report, Progress progress)

@@ -2,6 +2,7 @@
 ///
 /// [io.raftctl.cli.learn.LearnCommand] finds a lesson, and has the package `learn` run it.
 /// `LessonDialogue` then tells it to the student, and `Progress` remembers how far the student is.
+/// `LessonPages` writes it for a browser instead.
 @NullMarked
 package io.raftctl.cli.learn;
 

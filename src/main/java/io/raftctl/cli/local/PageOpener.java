@@ -1,10 +1,12 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.cluster.ClusterRegistry;
 import io.raftctl.process.InheritedState;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -14,23 +16,45 @@ import java.util.concurrent.TimeUnit;
 /// Opens pages in a browser. It tries the browsers in `$BROWSER` first, then the desktop's default.
 ///
 /// @param env the environment of the command
-record PageOpener(Map<String, String> env) {
+public record PageOpener(Map<String, String> env) {
   /// A program that still runs after this time is assumed to show the page.
   private static final long FAILURE_SECONDS_MAX = 3;
+
+  private static final String NO_BROWSER = "no browser can be opened from here";
 
   /// @throws ClusterException if no browser can be opened; the hint says what to do with the
   ///   address
   void open(String address) throws ClusterException {
-    for (List<String> command : commands(address)) {
-      if (starts(command)) {
-        return;
-      }
+    if (shows(address)) {
+      return;
     }
     int port = address.lastIndexOf(':') + 1;
     throw ClusterException.local(
-        "no browser can be opened from here",
+        NO_BROWSER,
         "open %s on this machine; from another one, first run: ssh -L %2$s:127.0.0.1:%2$s HOST"
             .formatted(address, address.substring(port)));
+  }
+
+  /// @throws ClusterException if no browser can be opened; the hint names the file
+  public void open(Path file) throws ClusterException {
+    Path page = file.toAbsolutePath().normalize();
+    if (!shows(page.toUri().toString())) {
+      throw ClusterException.local(NO_BROWSER, "open " + page + " in a browser, or set BROWSER");
+    }
+  }
+
+  /// A directory for pages that are written only to be opened. They must outlast the command.
+  public Path folder() {
+    return ClusterRegistry.stateFolder(env).resolve("pages");
+  }
+
+  private boolean shows(String address) throws ClusterException {
+    for (List<String> command : commands(address)) {
+      if (starts(command)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The commands to try, one after the other.

@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -46,6 +48,7 @@ public final class ScenarioCommand extends Subcommand {
   private final OptionSpec trace =
       syntax.file("--trace", "FILE", "Write each event of the simulated cluster to a file.");
   private final OptionSpec page = PageFile.option(syntax);
+  private final OptionSpec open = syntax.flag("--open", "Show the run in a browser.");
   private final OptionSpec pages =
       syntax.option("--pages", "DIR", "With ls: run all scenarios, and write a page of each.");
   private final PositionalParamSpec action =
@@ -72,7 +75,7 @@ public final class ScenarioCommand extends Subcommand {
       raftctl scenario ls
       raftctl scenario ls --pages stories
       raftctl scenario run figure-8
-      raftctl scenario run figure-8 --without own-term-commit
+      raftctl scenario run figure-8 --without own-term-commit --open
       raftctl scenario run stale-leader --page stale-leader.html
       raftctl scenario show stale-leader > mine.raft; raftctl scenario run mine.raft
       raftctl scenario run members-and-partition --processes
@@ -84,7 +87,8 @@ public final class ScenarioCommand extends Subcommand {
     String wanted = action.getValue();
     String name = script.getValue();
     if (!wanted.equals("run")) {
-      Options.refuse(action, "use it with 'scenario run'", processes, story, without, trace, page);
+      Options.refuse(
+          action, "use it with 'scenario run'", processes, story, without, trace, page, open);
     }
     if (!wanted.equals("ls")) {
       Options.refuse(action, "use it with 'scenario ls'", pages);
@@ -153,9 +157,8 @@ public final class ScenarioCommand extends Subcommand {
       throws ClusterException, IOException {
     Lesson lesson = LessonReader.read(source(name), text);
     if (Options.isSet(processes)) {
-      for (OptionSpec simulated : List.of(without, story, trace, page)) {
-        if (!simulated.originalStringValues().isEmpty()
-            || (simulated == story && Options.isSet(story))) {
+      for (OptionSpec simulated : List.of(without, story, trace, page, open)) {
+        if (!simulated.originalStringValues().isEmpty() || Options.isSet(simulated)) {
           return report.misused(
               simulated.longestName() + " needs a simulated cluster", "leave out --processes");
         }
@@ -176,6 +179,35 @@ public final class ScenarioCommand extends Subcommand {
       }
     }
     PageFile recorded = PageFile.of(directory, page);
+    return Options.isSet(open)
+        ? playAndOpen(lesson, recorded, report)
+        : playSimulated(lesson, recorded, report);
+  }
+
+  private ExitCode playAndOpen(Lesson lesson, @Nullable PageFile named, Report report)
+      throws ClusterException, IOException {
+    PageOpener opener = new PageOpener(report.console().env());
+    String file = "run-" + Path.of(lesson.source()).getFileName() + ".html";
+    Path directory = report.console().directory();
+    PageFile recorded =
+        named != null
+            ? named
+            : PageFile.at(PageFile.folder(directory, opener.folder().toString()).resolve(file));
+    ExitCode code = playSimulated(lesson, recorded, report);
+    try {
+      if (recorded.written() instanceof Path written) {
+        opener.open(written);
+      }
+      return code;
+    } catch (ClusterException e) {
+      ExitCode unopened = report.fail(e.problem());
+      return code == ExitCode.DONE ? unopened : code;
+    }
+  }
+
+  private ExitCode playSimulated(Lesson lesson, @Nullable PageFile recorded, Report report)
+      throws IOException {
+    Path directory = report.console().directory();
     boolean isRead = report.console().isTerminal();
     if (without.getValue() != null || Options.isSet(story) || (isRead && !report.json())) {
       Path traced = trace.getValue() instanceof String file ? directory.resolve(file) : null;
@@ -184,11 +216,13 @@ public final class ScenarioCommand extends Subcommand {
     }
     ExitCode code =
         simulate(
-            new SimulatedScript(source(name), lesson.script()), report, PageFile.events(recorded));
+            new SimulatedScript(lesson.source(), lesson.script()),
+            report,
+            PageFile.events(recorded));
     if (recorded != null && (code == ExitCode.DONE || recorded.hasEvents())) {
-      String file = String.valueOf(Path.of(source(name)).getFileName());
+      String file = String.valueOf(Path.of(lesson.source()).getFileName());
       try {
-        recorded.write(BuiltInScenarios.title(text, file));
+        recorded.write(BuiltInScenarios.title(lesson.script(), file));
       } catch (IOException e) {
         ExitCode unwritten = report.fail(FileErrors.problem(e));
         return code == ExitCode.DONE ? unwritten : code; // A failed script decides the exit code.

@@ -10,6 +10,7 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.learn.Lesson;
 import io.raftctl.learn.Story;
+import io.raftctl.page.StoryPage;
 import io.raftctl.simulation.fault.Harm;
 import io.raftctl.simulation.fault.Rule;
 import java.io.IOException;
@@ -41,7 +42,9 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
       story.steps().forEach(text::step);
       text.endCommands();
     }
-    if (page != null && !story.events().isEmpty()) {
+    if (page != null && harm != null) {
+      page.writeHtml(comparison(lesson, story, harm));
+    } else if (page != null && !story.events().isEmpty()) {
       story.events().forEach(page.listener());
       page.write(story.title());
     }
@@ -60,11 +63,22 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
     }
     if (without != null) {
       report.print(
-          "No harm: this story does not need %s. 'raftctl simulate --without %1$s' finds one that does."
+          ("No harm: this story does not need %s."
+                  + " 'raftctl simulate --without %1$s' finds one that does.")
               .formatted(without.word()),
           JsonData.of("rule", without.word()));
     }
     return ExitCode.DONE;
+  }
+
+  /// The page with both runs. The story runs again, with its rule.
+  private static String comparison(Lesson lesson, Story broken, Harm harm) {
+    Story kept = Story.play(lesson, null, StoryText.FAILURES, true, null);
+    return StoryPage.comparison(
+        JsonData.of("title", broken.title())
+            .and("harm", StoryText.forPage(harm))
+            .and("events", StoryPage.events(broken.events()))
+            .and("withRule", StoryPage.events(kept.events())));
   }
 
   private Story play(Lesson lesson, @Nullable Rule without) throws IOException {

@@ -4,15 +4,13 @@ import io.raftctl.cli.command.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.FileErrors;
+import io.raftctl.client.ClusterException;
 import io.raftctl.scenario.BuiltInScenarios;
 import io.raftctl.scenario.BuiltInScenarios.Story;
 import io.raftctl.simulation.observers.RunObservers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Runs the scenarios that come with raftctl, and writes a page of each.
@@ -22,20 +20,8 @@ final class StoryPages {
   /// Prints a line for each page that is written.
   ///
   /// @param name the directory as the user wrote it; made if it is missing
-  static ExitCode write(String name, Report report) throws IOException {
-    if (name.isEmpty()) {
-      return report.misused(
-          "--pages needs a directory", "name one, or '.' for the current directory");
-    }
-    Path directory = report.console().directory().resolve(name);
-    try {
-      Files.createDirectories(directory);
-    } catch (FileAlreadyExistsException e) {
-      throw new IOException(
-          "cannot write pages to " + name + ": it is not a directory; choose another one", e);
-    } catch (IOException e) {
-      throw new IOException("cannot make the directory " + name + ": " + FileErrors.reason(e), e);
-    }
+  static ExitCode write(String name, Report report) throws ClusterException, IOException {
+    Path directory = PageFile.folder(report.console().directory(), name);
     for (Story story : BuiltInScenarios.all()) {
       PageFile page = PageFile.at(directory.resolve(story.name() + ".html"));
       ExitCode code = play(story, page, report);

@@ -67,12 +67,19 @@ public final class StoryText {
   public void step(Story.Step step) {
     switch (step) {
       case Story.Says(_, String text) -> paragraph(text);
-      case Story.Runs(_, String line, String output) -> {
-        out.println("  > " + Report.oneLine(line));
-        output(CONFIRMATION.matcher(output).matches() && !ROLE.matcher(line).find() ? "" : output);
+      case Story.Runs command -> {
+        out.println("  > " + Report.oneLine(command.line()));
+        output(outputToShow(command));
       }
       case Story.Asks _, Story.Reveals _ -> {}
     }
+  }
+
+  /// The output of a command; empty if it tells the reader nothing new.
+  public static String outputToShow(Story.Runs command) {
+    boolean repeats =
+        CONFIRMATION.matcher(command.output()).matches() && !ROLE.matcher(command.line()).find();
+    return repeats ? "" : command.output();
   }
 
   /// Prints the output of a command.
@@ -91,15 +98,23 @@ public final class StoryText {
 
   /// Prints the harm, the broken property, and the step that the rule would have prevented.
   public void harm(Harm harm) {
-    Rule rule = harm.rule();
     item("Harm:   ", harm.text());
     item("Broken: ", harm.property());
-    item("Rule:   ", "%s: %s (%s).".formatted(rule.word(), rule.text(), rule.section()));
+    item("Rule:   ", sentence(harm.rule()));
     item("        ", harm.prevention());
   }
 
+  private static String sentence(Rule rule) {
+    return "%s: %s (%s).".formatted(rule.word(), rule.text(), rule.section());
+  }
+
+  /// The same as the data of a page.
+  public static JsonObject forPage(Harm harm) {
+    return json(harm).and("ruleText", sentence(harm.rule())).and("prevention", harm.prevention());
+  }
+
   /// The same as an object.
-  public static JsonObject json(Harm harm) {
+  public static JsonData json(Harm harm) {
     return JsonData.of("rule", harm.rule().word())
         .and("harm", harm.text())
         .and("harmMicros", harm.micros())

@@ -1,0 +1,131 @@
+package io.raftctl.cli.learn;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.scenario.StoryText;
+import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.ClusterException;
+import io.raftctl.learn.Course;
+import io.raftctl.learn.Lesson;
+import io.raftctl.learn.Lesson.Question;
+import io.raftctl.learn.Lesson.Task;
+import io.raftctl.learn.PlayedLesson;
+import io.raftctl.learn.Story;
+import io.raftctl.page.StoryPage;
+import io.raftctl.simulation.fault.Harm;
+import io.raftctl.simulation.fault.Rule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Runs lessons, and writes them as pages that need no server and no raftctl.
+///
+/// @param folder the directory of the pages, as the user wrote it
+/// @param listsFiles whether to print a line for each page
+record LessonPages(Report report, String folder, boolean listsFiles) {
+  private static final String INDEX = "index.html";
+
+  /// The name of the page of a lesson or of its file.
+  static String file(String source) {
+    return baseName(source).replaceFirst("\\.raft$", "") + ".html";
+  }
+
+  private static String baseName(String source) {
+    return String.valueOf(Path.of(source).getFileName());
+  }
+
+  /// Writes all lessons with links between them, and returns the file of their index.
+  Path writeCourse() throws ClusterException, IOException {
+    List<StoryPage.Link> links = new ArrayList<>();
+    for (String name : Course.NAMES) {
+      Lesson lesson = Course.lesson(name);
+      int number = links.size() + 1;
+      boolean isLast = number == Course.NAMES.size();
+      JsonData place =
+          JsonData.of("number", number)
+              .and("count", Course.NAMES.size())
+              .and("index", INDEX)
+              .and("next", isLast ? null : file(Course.NAMES.get(number)));
+      save(file(name), lesson.title(), StoryPage.lesson(data(lesson).and("course", place)));
+      Rule rule = Objects.requireNonNull(lesson.rule());
+      String note = "Without the rule %s: %s.".formatted(rule.word(), rule.harm());
+      links.add(new StoryPage.Link(file(name), lesson.title(), note));
+    }
+    return save(INDEX, "The list of the lessons", StoryPage.index(links));
+  }
+
+  /// Writes one lesson without links, and returns its file.
+  Path write(Lesson lesson) throws ClusterException, IOException {
+    return save(file(lesson.source()), lesson.title(), StoryPage.lesson(data(lesson)));
+  }
+
+  private Path save(String name, String title, String html) throws ClusterException, IOException {
+    Path file = PageFile.folder(report.console().directory(), folder).resolve(name);
+    PageFile.publish(file, html);
+    if (listsFiles) {
+      String written = Path.of(folder, name).toString();
+      report.print(
+          Report.oneLine("wrote %s: %s".formatted(written, title)),
+          JsonData.of("title", title).and("page", written));
+    }
+    return file;
+  }
+
+  private static JsonData data(Lesson lesson) throws ClusterException {
+    PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, true);
+    JsonData data = run(played.story()).and("title", lesson.title());
+    if (played.broken() instanceof Story broken && broken.harm() instanceof Harm harm) {
+      data.and("broken", run(broken).and("sharedSteps", broken.sharedSteps()));
+      data.and("harm", StoryText.forPage(harm));
+    }
+    return lesson.task() instanceof Task task ? data.and("task", task(lesson, task)) : data;
+  }
+
+  private static JsonData run(Story story) {
+    return JsonData.of("events", StoryPage.events(story.events()))
+        .and(
+            "steps",
+            IntStream.range(0, story.steps().size()).mapToObj(i -> step(story, i)).toList());
+  }
+
+  private static JsonObject step(Story story, int position) {
+    Story.Step step = story.steps().get(position);
+    JsonData data =
+        JsonData.of("at", step.micros()).and("events", story.eventCounts().get(position));
+    return switch (step) {
+      case Story.Says(_, String text) -> data.and("says", text);
+      case Story.Runs it -> data.and("runs", it.line()).and("output", StoryText.outputToShow(it));
+      case Story.Asks(_, Question question) -> data.and("asks", question(question));
+      case Story.Reveals _ -> data.and("reveals", true);
+    };
+  }
+
+  private static JsonObject question(Question question) {
+    List<JsonData> choices =
+        question.choices().stream()
+            .map(it -> JsonData.of("text", it.text()).and("reason", it.reason()))
+            .toList();
+    return JsonData.of("text", question.text())
+        .and("choices", choices)
+        .and("right", question.right());
+  }
+
+  /// The task, with the run that leads to its start.
+  private static JsonObject task(Lesson lesson, Task task) {
+    String script = task.setup() + "show\n";
+    Lesson setup =
+        new Lesson(lesson.source(), "", script, List.of(), null, 0, new TreeMap<>(), null);
+    String name = baseName(lesson.source()).replaceFirst("^-", "./-");
+    String word = name.matches("[\\w./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+    return run(Story.play(setup, null, StoryText.FAILURES, true, null))
+        .and("text", task.text())
+        .and("command", "raftctl learn " + word + " --task")
+        .and("hints", task.hints())
+        .and("solution", task.solution());
+  }
+}
