@@ -6,6 +6,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.simulation.config.LinkConfig;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
@@ -54,6 +55,7 @@ final class FinalAgreement {
     long elections = CONVERGE_ELECTIONS * world.config().core().electionMicros();
     long micros =
         Math.max(CONVERGE_MICROS, elections) + (world.hasFailedJoiner() ? dismissalMicros() : 0);
+    micros += snapshotMicros();
     long deadline = world.nowMicros() + micros;
     while (!reached()) {
       boolean late = world.nowMicros() >= deadline;
@@ -103,6 +105,15 @@ final class FinalAgreement {
         world.machines());
     Violation.unless(
         leader.leads() && leader.term() == term, "distance: no leader lasts: %s", world.machines());
+  }
+
+  /// The additional time for a snapshot between distant nodes. If its parts overtake each other,
+  /// each takes a round trip, and a world may have parts of 60 bytes.
+  private long snapshotMicros() {
+    LinkConfig links = world.config().links();
+    long parts =
+        world.safety().snapshotBytesMax() / world.config().core().limits().messageBytesMax();
+    return links.reorders() ? parts * 2 * links.distanceMicros() : 0;
   }
 
   /// The additional time for a joining node that never catches up: the leader removes it after 200

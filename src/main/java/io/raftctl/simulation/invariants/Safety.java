@@ -113,6 +113,11 @@ public final class Safety {
     return known == null ? null : known.entry;
   }
 
+  /// The size of the largest snapshot so far; 0 if there is none.
+  public long snapshotBytesMax() {
+    return snapshots.values().stream().mapToLong(Snapshot::bytes).max().orElse(0);
+  }
+
   /// The committed members; empty before the first configuration entry.
   public Configuration members() {
     return history.members();
