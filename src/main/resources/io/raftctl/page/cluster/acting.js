@@ -149,8 +149,10 @@ function drawFates() {
       const {term, index} = sent.entry,
         cluster = summaryOf(joinedOnly(run.head)),
         winner = termAt({last: cluster.committed, log: cluster.terms}, index);
-      if (winner) sent.fate ??= say(winner === term ? 'entry.committed' : 'write.replaced');
-      return say('write.entry', {...sent, term, index, fate: (sent.fate ?? aboutCommit(term, index, cluster)).text}).text;
+      if (winner === term) sent.fate = say('entry.committed');
+      else if (winner && termAt(run.head.nodes[sent.node], index) !== term) sent.fate ??= say('write.replaced');
+      const fate = sent.fate ?? (winner ? say('write.overtaken', sent) : aboutCommit(term, index, cluster));
+      return say('write.entry', {...sent, term, index, fate: fate.text}).text;
     });
   write(byId('fates'), lines.join('\n'));
 }

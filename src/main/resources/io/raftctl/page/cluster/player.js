@@ -104,11 +104,14 @@ function advance(micros) {
   else player.time = Math.max(player.time, momentAt(now + (micros * way) / takes));
 }
 
-/** At a constant speed the run cannot wait. A caption then stays until it is read, or until a fault, above the newer events. */
+/** At a constant speed the run cannot wait. A caption then stays until it is read, or until the reader acts on a live cluster. */
 function renewCaption(micros) {
-  const newest = run.moments[after(run.moments, player.time) - 1];
+  const upTo = after(run.moments, player.time),
+    newest = run.moments[upTo - 1],
+    newer = source.live && player.shown ? run.moments.slice(after(run.moments, player.shown.at), upTo) : [],
+    isAct = newer.some(({kind}) => ['cut', 'fault', 'call'].includes(kind));
   player.read += micros;
-  if (newest && newest !== player.shown && (unread(player.shown) <= 0 || ['cut', 'fault'].includes(newest.kind)))
+  if (newest !== player.shown && (isAct || unread(player.shown) <= 0))
     Object.assign(player, {shown: newest, read: 0});
 }
 

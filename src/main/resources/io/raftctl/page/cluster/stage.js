@@ -152,12 +152,8 @@ function drawBody(node, time, size, {all, voters}, width) {
   set(body.role, {...aside, y: side ? -2 : size + 27});
   set(body.more, {...aside, y: side ? 16 : size + 44});
   write(body.role, voters.length && node.role !== 'learner' && !voters.includes(node) ? 'not a member' : stateName(node));
-  write(
-    body.more,
-    !alive(node)
-      ? ''
-      : `${asks && width < 500 ? '' : `term ${node.term}${asks ? ', ' : ''}`}${asks ? `${node.votes.length} of ${needed(node)} votes` : ''}`,
-  );
+  const votes = asks ? `, ${node.votes.length}${width < 500 ? '/' : ' of '}${needed(node)} votes` : '';
+  write(body.more, alive(node) ? `term ${node.term}${votes}` : '');
 }
 
 const TICK = 'M-4 .5l3 3 5.5-6.5',
@@ -220,6 +216,7 @@ function drawPosts(world, time, size) {
       opacity: 1 - late,
       'data-on': postName(post),
       class: chosen === postName(post) ? 'chosen' : '',
+      style: player.follows && post.message === 'heartbeat' ? 'pointer-events:none' : '', // They would take clicks on links.
     });
   }
   for (const [post, mark] of stage.posts)

@@ -101,10 +101,10 @@ function show(time) {
   scrollTo({top: 0, behavior: still ? 'auto' : 'smooth'});
 }
 
-/** Goes to the next or the previous fault. */
+/** Goes to the next or the previous fault. The first one follows the last, since a report opens at its end. */
 function toFault(way) {
   const begins = data.injected.map(fault => fault.at).filter(at => at >= run.begin),
-    at = way > 0 ? begins.find(at => at > player.time) : begins.findLast(at => at < player.time);
+    at = way > 0 ? (begins.find(at => at > player.time) ?? begins[0]) : begins.findLast(at => at < player.time);
   if (at !== undefined) show(at);
 }
 keys.n = () => toFault(1);

@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 
 /// The report of `torture` in a real browser.
 @Slow
@@ -109,6 +110,10 @@ class TorturePageBrowserTest {
       assertThat(browser.run("return document.querySelector('h1').id")).isEqualTo("verdict");
       browser.awaitText("#sentence", "Both nodes are connected");
 
+      browser.press("n");
+      browser.awaitText("#clock", "11.000 s");
+      browser.press(Keys.END);
+      browser.awaitText("#clock", "30.000 s of");
       click(browser, "#rounds [aria-label='Show the fault of round 1']");
       browser.awaitText("#clock", "11.000 s");
       browser.awaitText("#sentence", "writes wait");

@@ -340,6 +340,29 @@ class PageAndExplainTest {
     assertThat(browser.run(shown, events)).isEqualTo(told);
   }
 
+  /// Node 1 steps down and replaces an entry in one event. Node 2 only deletes entries, as a node
+  /// without the rule `truncate-at-conflict` does.
+  @Test
+  void replacedAndDeletedEntriesAreMarked() throws Exception {
+    String reported =
+        """
+        [{"at":1,"node":"1","now":{"role":"leader","term":1,"log":[[1,1]],"last":2,"up":true}},
+         {"at":1,"node":"2","now":{"term":2,"log":[[1,1],[2,2]],"last":4,"up":true}},
+         {"at":2,"node":"1","now":{"role":"follower","term":2,"log":[[1,1],[2,2]]}},
+         {"at":3,"node":"2","now":{"last":2}}]
+        """;
+    JsonArray events = JsonParser.array().from(reported);
+
+    String told = explained(events).moments().getLast().sentence().text();
+    assertThat(told).isEqualTo("Node 2 deletes entries 3 and 4 from its log.");
+    openEmptyPage();
+    String losses =
+        "const cut = new Run(); arguments[0].forEach(event => cut.add(event));"
+            + " return cut.losses.map(it => it.text)";
+    assertThat(browser.run(losses, events))
+        .isEqualTo(List.of("Node 1 replaces entry 2 of term 1 with the leader’s entry.", told));
+  }
+
   /// A `cas` whose condition does not hold is answered with the present value.
   @Test
   void repliesToWritesAreShownUnlessTheyAreOk() throws Exception {

@@ -49,6 +49,7 @@ class LivePageBrowserTest {
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       browser.awaitText("#card", "Node " + leader + " replaces entry");
       browser.awaitText("#logs del:not(:empty)", "x=2");
+      browser.awaitText("#fates", "It was replaced, so the write has no effect.");
       browser.press(Keys.ARROW_LEFT);
       browser.awaitText("#live[aria-pressed=false]", "Live");
       browser.press("l");

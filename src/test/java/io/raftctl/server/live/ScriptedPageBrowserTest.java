@@ -259,10 +259,11 @@ class ScriptedPageBrowserTest {
     }
   }
 
+  /// Nodes send `not-leader` with the status 421, after which the browser itself asks again.
   @ParameterizedTest
-  @CsvSource({"421, not-leader, choose the leader", "503, unavailable, hint"})
-  void refusedWriteIsNotRepeated(int status, String code, String hint) {
-    answers.add(error(status, code));
+  @CsvSource({"not-leader, choose the leader", "unavailable, hint"})
+  void refusedWriteIsNotRepeated(String code, String hint) {
+    answers.add(error(503, code));
     try (Browser browser = Browser.start()) {
       browser.open("http://127.0.0.1:" + port.port() + "/");
       browser.awaitText("#sentence", "writes work");
