@@ -91,7 +91,15 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
   /// @param time the time after which the node ends the cut; null for none
   public BlockedLinks setLinks(boolean blocked, Map<String, String> links, @Nullable Duration time)
       throws ClusterException {
-    return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
+    try {
+      return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
+    } catch (AttemptException e) {
+      if (e.problem().message().startsWith("unknown field 'forMillis'")) {
+        throw ClusterException.unavailable(
+            "a node runs an earlier release, which does not know --for", "upgrade the nodes");
+      }
+      throw e;
+    }
   }
 
   /// Delays the messages that the node sends.

@@ -56,6 +56,7 @@ public final class FaultKeeper {
 
   /// Works until the cluster ends, or until `cluster.json` no longer names this process.
   public void run() {
+    boolean isSupervisor = !cluster.description().detached();
     try {
       do {
         Deadline check = Deadline.after(CHECK_INTERVAL);
@@ -64,7 +65,7 @@ public final class FaultKeeper {
           Thread.sleep(PAUSE);
         }
         cluster.catchUp();
-      } while (!cluster.ending() && (!cluster.description().detached() || isNamed()));
+      } while (!cluster.ending() && (isSupervisor || isNamed()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

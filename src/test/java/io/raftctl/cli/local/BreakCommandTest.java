@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,32 @@ class BreakCommandTest {
 
     assertThat(folder.resolve("demo/faults")).isEmptyDirectory();
     assertThat(run("kill 2 --for 1ms").err()).contains("node 2 is down");
+  }
+
+  @Test
+  void keeperOfADetachedClusterEndsIfTheClusterStopsWithoutIt() throws Exception {
+    ClusterPlan plan =
+        new ClusterPlan(
+                "apart",
+                ClusterDirectory.of(folder.resolve("apart")),
+                OptionalInt.of(1),
+                OptionalInt.empty(),
+                false,
+                true)
+            .searchingFrom(Ports.anyBase());
+    LocalCluster apart =
+        LocalCluster.start(plan, ClusterRegistry.ofUser(env), ShellNode.readyThenWaiting());
+    apart.kill(apart.nodes().getFirst());
+    apart.detach();
+    Path file = folder.resolve("apart/cluster.json");
+    String stopped = Files.readString(file).replaceFirst("(detached\": ?)true", "$1false");
+    CompletableFuture<Run> keeper =
+        CompletableFuture.supplyAsync(() -> in(folder, "keep-faults " + file.getParent()));
+    Await.until("the keeper runs", () -> Files.readString(file).contains("keeper"));
+
+    Files.writeString(file, stopped); // As release 0.2.0 does.
+
+    assertThat(keeper.get().code()).isEqualTo(ExitCode.DONE);
   }
 
   @Test
