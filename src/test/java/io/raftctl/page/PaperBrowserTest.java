@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 
 /// Figure 2 of the paper on a page, in a run in which a leader repairs the log of a follower.
 @Slow
@@ -113,6 +114,12 @@ class PaperBrowserTest {
         .contains("success = true", "its own entries 2 and 3", "steps 3 and 4", "becomes 2");
     browser.press("m");
     assertThat(card("prevLogIndex = 2")).contains("up to 4 on disk", "AppendEntries step 4");
+  }
+
+  @Test
+  void nextMessageAtTheEndIsTheLastOne() {
+    browser.press(Keys.END, "m");
+    card("prevLogIndex = 2");
   }
 
   @Test

@@ -23,7 +23,7 @@ function stepToRequest(way) {
     isShown = post && post.at <= player.time && player.time <= (post.end ?? post.at),
     from = isShown ? run.posts.indexOf(post) + way : after(run.posts, player.time) - (way < 0),
     next = way > 0 ? run.posts.slice(from).find(isRequest) : run.posts.slice(0, from + 1).findLast(isRequest);
-  if (!next) return way > 0 && player.follows && stepToRequest(-1); // The present has no next one.
+  if (!next) return way > 0 && !isShown && stepToRequest(-1); // The end of a run has no next one.
   chosen = postName(next);
   jump((next.at + (next.end ?? next.at)) / 2);
 }
