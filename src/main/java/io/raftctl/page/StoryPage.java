@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonWriter;
 import io.raftctl.events.Event;
 import io.raftctl.events.EventJson;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -14,9 +15,6 @@ import java.util.stream.Stream;
 /// They have several runs. `raftctl explain` reads the one in the field `events`.
 public final class StoryPage {
   private static final List<String> OF_HARM = List.of("lesson/harm.css", "lesson/harm.js");
-
-  /// A line in the index of a course.
-  public record Link(String file, String title, String note) {}
 
   private StoryPage() {}
 
@@ -49,14 +47,13 @@ public final class StoryPage {
 
   /// The index of a course, as HTML. It has no script.
   ///
-  /// @param lessons their files have names that need no quoting
-  public static String index(List<Link> lessons) {
+  /// @param titles of the lessons in their order, by the names of their files, which need no
+  ///   quoting
+  public static String index(SequencedMap<String, String> titles) {
+    String item = "<li><a href=\"%s\">%s</a></li>";
     String items =
-        lessons.stream()
-            .map(
-                it ->
-                    "<li><a href=\"%s\">%s</a><p class=\"dim\">%s</p></li>"
-                        .formatted(it.file, DataPage.escaped(it.title), DataPage.escaped(it.note)))
+        titles.entrySet().stream()
+            .map(it -> item.formatted(it.getKey(), DataPage.escaped(it.getValue())))
             .collect(Collectors.joining("\n"));
     return DataPage.plain(DataPage.resource("lesson/index.html").replace("@LESSONS@", items));
   }

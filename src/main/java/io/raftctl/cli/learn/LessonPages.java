@@ -14,12 +14,11 @@ import io.raftctl.learn.PlayedLesson;
 import io.raftctl.learn.Story;
 import io.raftctl.page.StoryPage;
 import io.raftctl.simulation.fault.Harm;
-import io.raftctl.simulation.fault.Rule;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -41,10 +40,10 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
 
   /// Writes all lessons with links between them, and returns the file of their index.
   Path writeCourse() throws ClusterException, IOException {
-    List<StoryPage.Link> links = new ArrayList<>();
+    SequencedMap<String, String> titles = new LinkedHashMap<>();
     for (String name : Course.NAMES) {
       Lesson lesson = Course.lesson(name);
-      int number = links.size() + 1;
+      int number = titles.size() + 1;
       boolean isLast = number == Course.NAMES.size();
       JsonData place =
           JsonData.of("number", number)
@@ -52,11 +51,9 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
               .and("index", INDEX)
               .and("next", isLast ? null : file(Course.NAMES.get(number)));
       save(file(name), lesson.title(), StoryPage.lesson(data(lesson).and("course", place)));
-      Rule rule = Objects.requireNonNull(lesson.rule());
-      String note = "Without the rule %s: %s.".formatted(rule.word(), rule.harm());
-      links.add(new StoryPage.Link(file(name), lesson.title(), note));
+      titles.put(file(name), lesson.title());
     }
-    return save(INDEX, "The list of the lessons", StoryPage.index(links));
+    return save(INDEX, "The list of the lessons", StoryPage.index(titles));
   }
 
   /// Writes one lesson without links, and returns its file.

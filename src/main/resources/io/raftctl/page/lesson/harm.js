@@ -1,11 +1,20 @@
 // ---- The harm of a missing rule, and the switch between the runs with the rule and without it ----
 
+/** The texts for a run in which all rules hold, and for a reader who may know them. */
+const ALL_TEXTS = {...TEXTS};
+
+/** The events without the comments of their script. */
+const unsaid = events => events.filter(event => event.what !== 'says');
+
 /**
  * Replaces the run of the page.
  * @param end the last moment, if it is after the last event
  * @param isBroken whether the nodes lack the rule of `data.harm`
  */
 function loadRun(events, end, isBroken) {
+  // Rules would answer the questions of a lesson, and they promise too much if one of them is missing.
+  Object.assign(TEXTS, ALL_TEXTS, (isBroken || player.predicts) && {rules: {}}, player.predicts && {words: {}});
+  if (isBroken) TEXTS.sentences = {...TEXTS.sentences, 'entry.committed': {text: 'A leader has committed it.'}};
   run = new Run();
   events.forEach(event => run.add(event));
   run.known = end;
@@ -15,9 +24,8 @@ function loadRun(events, end, isBroken) {
   view.key = byId('logs').dataset.drawn = '';
 }
 
-/** Adds the cause and the harm to the events. The rules of Raft do not explain the events from the cause on. */
+/** Adds the cause and the harm to the events. */
 function addHarm({cause, causeMicros, causeNode, harm, harmMicros}) {
-  for (const moment of run.moments) if (moment.at >= causeMicros) moment.rule = '';
   for (const [at, text] of [
     [causeMicros, `Against the rule, ${cause}.`],
     [harmMicros, harm],
@@ -48,6 +56,7 @@ function showHarm(parent, withRule, withoutRule) {
     put(facts, 'dd', text);
   }
   const sides = put(row, 'span', '', 'switch'),
+    moments = put(row, 'span', '', 'row'),
     kept = putButton(sides, 'With the rule', () => flip(false)),
     broken = putButton(sides, 'Without it', () => flip(true), 'R');
   function flip(isBroken) {
@@ -59,8 +68,8 @@ function showHarm(parent, withRule, withoutRule) {
     jump(player.time);
   }
   keys.r = () => flip(broken.ariaPressed === 'false');
-  putButton(row, 'Go to where they part', () => jump(causeMicros));
-  putButton(row, 'Go to the harm', () => jump(harmMicros));
+  putButton(moments, 'Go to the cause', () => jump(causeMicros));
+  putButton(moments, 'Go to the harm', () => jump(harmMicros));
   flip(true);
   jump(causeMicros);
   return section;

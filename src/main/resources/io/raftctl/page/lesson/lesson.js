@@ -27,9 +27,6 @@ const storySlides = slidesOf(data),
   lesson = {position: 0, from: 0, open: null, glide: 0};
 const letter = position => 'abcdefghi'[position];
 
-/** The comments of a script are in the text of the lesson. */
-const unsaid = events => events.filter(event => event.what !== 'says');
-
 function turnTo(position) {
   const slide = slides[position],
     told = byId('told');
@@ -63,7 +60,7 @@ function turnTo(position) {
   scrollTo({top: 0});
 }
 
-/** Shows or hides the sentences about events and nodes. They state the rules that the questions ask for. */
+/** Shows or hides the sentences about events and nodes. They foretell what a question asks for. */
 const explains = isShown => set(document.documentElement, {'data-explains': isShown});
 
 /** Plays the run from a moment to its end, within a few seconds. It stops when the reader goes to another moment. */
@@ -168,7 +165,12 @@ addEventListener(
   },
   true,
 );
-put(byId('signs').firstElementChild, 'p', 'In a lesson: the letter of an answer chooses it. Enter or N continues, P goes back, and R switches the rule.');
+for (const line of [
+  ['h2', 'Lessons'],
+  ['p', 'The letter of an answer chooses it. Enter or N continues, P goes back, and R switches the rule.'],
+  ['p', 'In the table of “show”, (t2 x=a) is an entry of term 2. It stands in [square brackets] once its node knows that it is committed.'],
+])
+  put(byId('signs').firstElementChild, ...line);
 
 write(byId('topic'), data.title);
 write(byId('about'), data.course ? `Lesson ${data.course.number} of ${data.course.count}` : 'A lesson');

@@ -194,10 +194,13 @@ class LessonBrowserTest {
     assertThat(browser.run("return [run.head.nodes[1].up, byId('logs').querySelector('.rival')]"))
         .isEqualTo(Arrays.asList(true, null));
     assertThat(List.of("card", "sentence", "aside")).noneMatch(LessonBrowserTest::shows);
+    String statesRules = "return run.moments.some(it => it.rule)";
+    assertThat(browser.run(statesRules)).isEqualTo(false);
 
     browser.press("a");
     browser.awaitText("#card", "Node 1 stops");
     browser.awaitText("#logs .rival", "x=");
+    assertThat(browser.run(statesRules)).isEqualTo(true);
     browser.press("p", "b", "n"); // An answer cannot be changed.
     assertThat(told()).contains("You predicted 1 of 1");
   }
