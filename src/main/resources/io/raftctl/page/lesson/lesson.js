@@ -85,7 +85,7 @@ function tellSlide(told, slide) {
   if (slide.answers) put(told, 'p', slide.answers.text, 'dim');
   for (const step of slide.steps)
     if (step.says) put(told, 'p', step.says);
-    else if (step.runs) tellCommand(told, step, Boolean(slide.answers));
+    else if (step.runs) tellCommand(told, step);
     else if (step.asks) ask(told, step.asks);
     else reveal(told, slide.answers);
   if (slide === storySlides.at(-1) && questions.length) {
@@ -94,13 +94,12 @@ function tellSlide(told, slide) {
   }
 }
 
-/** The table of `show` repeats the picture. So it is folded, unless an answer rests on it. */
-function tellCommand(told, {runs, output}, isEvidence = false) {
+/** The table of `show` is folded, because it repeats the picture. */
+function tellCommand(told, {runs, output}) {
   const commands = told.lastChild?.className === 'commands' ? told.lastChild : put(told, 'div', '', 'commands'),
     command = put(commands, runs === 'show' ? 'details' : 'div', '');
   put(command, runs === 'show' ? 'summary' : 'b', runs);
   if (output) put(command, 'pre', output, output.includes('\n') ? '' : 'line');
-  command.open = isEvidence;
 }
 
 function ask(told, question) {
@@ -124,7 +123,7 @@ function predict(position) {
 function reveal(told, {choices, chosen: picked, right}) {
   for (const i of new Set([picked, right])) {
     const verdict = put(told, 'div', '', i === right ? 'right' : 'wrong'),
-      lead = i !== right ? 'Not' : picked === right ? 'Right:' : 'The answer is';
+      lead = i !== right ? 'Wrong:' : picked === right ? 'Right:' : 'The answer is';
     put(verdict, 'b', `${lead} ${letter(i)}) ${choices[i].text}`);
     put(verdict, 'p', choices[i].reason);
   }

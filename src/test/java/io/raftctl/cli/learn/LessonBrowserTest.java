@@ -226,6 +226,20 @@ class LessonBrowserTest {
   }
 
   @Test
+  void spaceRepeatsOnlyTheLastStep() {
+    run(ExitCode.DONE, "learn", "figure-8", "--pages", ".");
+    open("figure-8.html");
+    String script =
+        """
+        const endOfFirst = run.end;
+        for (const key of ['n', 'End', ' ']) keys[key]();
+        return player.playing && player.time === endOfFirst && run.end > endOfFirst;
+        """;
+
+    assertThat(browser.run(script)).isEqualTo(true);
+  }
+
+  @Test
   void switchFlipsTheRunsWhereTheyPart() {
     String[] words = {
       "scenario",
