@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,6 +119,21 @@ class StageBrowserTest {
   void newestEntryIsVisible(int width) {
     resize(width, 600);
     assertThat(browser.run(LOGS)).isEqualTo(List.of("a=1", 0L));
+  }
+
+  @Test
+  void foldedEntriesShowThatASnapshotHasReplacedSome() {
+    resize(1280, 600);
+    browser.run(LOGS);
+    String first =
+        "const cell = byId('logs').rows[1].cells[1];"
+            + " return [cell.matches('.snapshot'), +cell.firstChild.textContent.slice(1)]";
+    List<?> whole = (List<?>) browser.run(first);
+    assertThat(whole.getFirst()).isEqualTo(false);
+
+    browser.run("run.add({at: 1, node: '1', now: {snapshot: 150, log: [[101, 2]]}}); draw(1e6)");
+
+    assertThat(browser.run(first)).isEqualTo(List.of(true, (Long) whole.getLast() - 100));
   }
 
   private static void resize(int width, int height) {

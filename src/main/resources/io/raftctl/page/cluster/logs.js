@@ -121,6 +121,7 @@ const legend = cells =>
   [
     'Filled: the node knows that the entry is committed.',
     cells.some(cell => cell.name?.includes('rival')) && 'Struck out: the leader has another entry here.',
+    cells.some(cell => cell.name?.includes('snapshot')) && 'Hatched: a snapshot has replaced entries.',
     cells.some(cell => cell.old) && 'Red tag: the entry that was here before.',
     'The small number is the term.',
   ]
@@ -156,9 +157,10 @@ function cellOf(node, [from, end], leader) {
       : {};
   const name = run.names.get(term + '.' + to) ?? '·',
     known = to <= node.commit,
+    isCut = from < stored && from <= node.snapshot, // The first of these folded entries are only in a snapshot.
     on = `e${term}.${to}`;
   const rival = !player.predicts && !known && leader && leader.last >= to && termAt(leader, to) !== term,
-    says = from < to ? '×' + shortCount(to - from + 1) : labelOf(name);
+    says = from < to ? '×' + shortCount(to - (isCut ? stored : from) + 1) : labelOf(name);
   const terms = node.log
     .filter(([first], i) => first <= to && (node.log[i + 1]?.[0] ?? to + 1) > from)
     .map(([, each]) => each);
@@ -175,6 +177,7 @@ function cellOf(node, [from, end], leader) {
       rival && 'rival',
       !alive(node) && 'gone',
       from < to && 'fold',
+      isCut && 'snapshot',
       to === node.commit && 'mark',
       chosen === on && 'chosen',
     ]

@@ -84,6 +84,12 @@ const momentAt = micros => (player.rate === 'auto' ? pace.at(micros) : micros * 
 /** The time that is left to read a caption at 200 words a minute, in microseconds. A chosen element hides the caption. */
 const unread = moment => (moment && !chosen ? moment.text.split(' ').length * 3e5 - player.read : 0);
 
+/** Whether two of the last captions differ from this one only in their numbers. The reader then knows the sentence. */
+function isRepeated(index) {
+  const shapes = run.moments.slice(Math.max(0, index - 12), index + 1).map(({text}) => text.replace(/\d+/g, ''));
+  return shapes.filter(shape => shape === shapes.at(-1)).length > 2;
+}
+
 /** The index of the event that the player has stopped at; -1 if it is between events. Several events may have one time. */
 const shownIndex = () => (player.shown?.at === player.time ? run.moments.indexOf(player.shown) : -1);
 
@@ -98,7 +104,7 @@ function advance(micros) {
     next = run.moments[index],
     end = next?.at ?? run.end,
     way = watched(end) - now,
-    takes = Math.max(way, unread(run.moments[index - 1]));
+    takes = Math.max(way, isRepeated(index - 1) ? 0 : unread(run.moments[index - 1]));
   player.read += micros;
   if (micros >= takes) Object.assign(player, {time: end, shown: next, read: 0});
   else player.time = Math.max(player.time, momentAt(now + (micros * way) / takes));
