@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs the script of a lesson once, and records its [Story].
 final class Storyteller {
+  /// For a script that has no text of its own for the run without the rule.
+  private static final String PARTING =
+      "During the next command, a node breaks the rule. From here on, the run differs from the"
+          + " story that the comments tell.";
+
   private final Lesson lesson;
   private final @Nullable Rule without;
   private final Stage stage;
@@ -62,8 +67,10 @@ final class Storyteller {
   private Interpreter.Result command(String line) {
     endParagraph();
     Stage.Ran ran = stage.run(line);
-    if (stage.cluster.hasDeviated()) {
+    if (sharedSteps < 0 && stage.cluster.hasDeviated()) {
       part();
+      paragraph.append(PARTING);
+      endParagraph();
     }
     if (stage.cluster.hasStarted()) { // Settings are no part of the story.
       addCommand(ran.output());

@@ -178,7 +178,7 @@ final class HarmWatch {
                     answered == null ? Objects.requireNonNull(commits.get(id)).micros : answered),
                 leader.id(),
                 leader.term()),
-        "Leader Completeness (Figure 3): every later leader has a committed entry.",
+        "Leader Completeness (Figure 3): a committed entry is in the log of every later leader.",
         causeAt(id.index()));
   }
 

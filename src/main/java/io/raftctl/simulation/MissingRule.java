@@ -138,11 +138,10 @@ final class MissingRule implements InjectedBug {
 
     @Override
     protected boolean asksFirst(RaftConfig.Features features) {
-      if (!isIsolatedWithout(Rule.PRE_VOTE)) {
-        return super.asksFirst(features);
+      if (isIsolatedWithout(Rule.PRE_VOTE)) {
+        harms.campaignsAlone(id, raft(id).term() + 1);
       }
-      harms.campaignsAlone(id, raft(id).term() + 1);
-      return false;
+      return !(rule == Rule.PRE_VOTE && harms.hasDeviated()) && super.asksFirst(features);
     }
 
     @Override

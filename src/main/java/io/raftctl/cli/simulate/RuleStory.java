@@ -9,6 +9,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.learn.LessonReader;
 import io.raftctl.simulation.RuleSearch;
 import io.raftctl.simulation.fault.Rule;
+import io.raftctl.simulation.script.Action;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,11 +56,12 @@ final class RuleStory {
     List<String> lines = new ArrayList<>();
     lines.add("# Seed %d without %s: %s".formatted(found.seed(), rule.word(), rule.harm()));
     lines.add("");
-    lines.add(
-        "# The simulator has shrunk this run to the steps that matter, and saved it. Repeat it");
-    lines.add("# with: raftctl scenario run %s --without %s".formatted(file, rule.word()));
+    lines.add("# The simulator has shrunk this run to the steps that matter, and saved it. Repeat");
+    lines.add("# it with 'raftctl scenario run %s --without %s'.".formatted(file, rule.word()));
     lines.add("");
-    lines.add("# In 'client 1.5 put x', client 1 sends its request 5, which sets x to 1.5.");
+    if (found.shrunk().script().count(Action.Ask.class::isInstance) > 0) {
+      lines.add("# In 'client 1.5 put x', client 1 sends its request 5, which sets x to 1.5.");
+    }
     lines.addAll(found.shrunk().script().lines());
     lines.add("show");
     ShrunkScenario.write(directory, file, lines);
