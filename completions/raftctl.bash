@@ -165,6 +165,7 @@ function _complete_raftctl() {
   local -a COMP_WORDS=("${joined[@]}" "${COMP_WORDS[@]:COMP_CWORD}")
   local COMP_CWORD=${#joined[@]}
   # Edge case: if command line has no space after subcommand, then don't assume this subcommand is selected (remkop/picocli#1468).
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} learn" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} local-cluster" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} with-cluster" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} node" ];    then _picocli_raftctl; return $?; fi
@@ -190,10 +191,17 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} log" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} leader" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} member" ];    then _picocli_raftctl; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} block" ];    then _picocli_raftctl; return $?; fi
-  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} unblock" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} cert" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} token" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} kill" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} start" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} pause" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} resume" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} partition" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} delay" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} heal" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} block" ];    then _picocli_raftctl; return $?; fi
+  if [ "${COMP_LINE}" = "${COMP_WORDS[0]} unblock" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} snapshot" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} recover" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} bench" ];    then _picocli_raftctl; return $?; fi
@@ -206,85 +214,101 @@ function _complete_raftctl() {
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} completion" ];    then _picocli_raftctl; return $?; fi
 
   # Find the longest sequence of subcommands and call the bash function for that subcommand.
-  local cmds0=(local-cluster)
-  local cmds1=(with-cluster)
-  local cmds2=(node)
-  local cmds3=(etcd)
-  local cmds4=(submit)
-  local cmds5=(get)
-  local cmds6=(put)
-  local cmds7=(del)
-  local cmds8=(cas)
-  local cmds9=(incr)
-  local cmds10=(keys)
-  local cmds11=(outcome)
-  local cmds12=(txn)
-  local cmds13=(watch)
-  local cmds14=(history)
-  local cmds15=(compact)
-  local cmds16=(lease)
-  local cmds17=(lock)
-  local cmds18=(elect)
-  local cmds19=(status)
-  local cmds20=(wait)
-  local cmds21=(explain)
-  local cmds22=(log)
-  local cmds23=(leader)
-  local cmds24=(member)
-  local cmds25=(block)
-  local cmds26=(unblock)
-  local cmds27=(cert)
-  local cmds28=(token)
-  local cmds29=(snapshot)
-  local cmds30=(recover)
-  local cmds31=(bench)
-  local cmds32=(simulate)
-  local cmds33=(torture)
-  local cmds34=(check)
-  local cmds35=(scenario)
-  local cmds36=(help)
-  local cmds37=(version)
-  local cmds38=(completion)
+  local cmds0=(learn)
+  local cmds1=(local-cluster)
+  local cmds2=(with-cluster)
+  local cmds3=(node)
+  local cmds4=(etcd)
+  local cmds5=(submit)
+  local cmds6=(get)
+  local cmds7=(put)
+  local cmds8=(del)
+  local cmds9=(cas)
+  local cmds10=(incr)
+  local cmds11=(keys)
+  local cmds12=(outcome)
+  local cmds13=(txn)
+  local cmds14=(watch)
+  local cmds15=(history)
+  local cmds16=(compact)
+  local cmds17=(lease)
+  local cmds18=(lock)
+  local cmds19=(elect)
+  local cmds20=(status)
+  local cmds21=(wait)
+  local cmds22=(explain)
+  local cmds23=(log)
+  local cmds24=(leader)
+  local cmds25=(member)
+  local cmds26=(cert)
+  local cmds27=(token)
+  local cmds28=(kill)
+  local cmds29=(start)
+  local cmds30=(pause)
+  local cmds31=(resume)
+  local cmds32=(partition)
+  local cmds33=(delay)
+  local cmds34=(heal)
+  local cmds35=(block)
+  local cmds36=(unblock)
+  local cmds37=(snapshot)
+  local cmds38=(recover)
+  local cmds39=(bench)
+  local cmds40=(simulate)
+  local cmds41=(torture)
+  local cmds42=(check)
+  local cmds43=(scenario)
+  local cmds44=(help)
+  local cmds45=(version)
+  local cmds46=(completion)
 
-  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_completion; return $?; fi
-  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_version; return $?; fi
-  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_help; return $?; fi
-  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_scenario; return $?; fi
-  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_check; return $?; fi
-  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_torture; return $?; fi
-  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_simulate; return $?; fi
-  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_bench; return $?; fi
-  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_recover; return $?; fi
-  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_snapshot; return $?; fi
-  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_token; return $?; fi
-  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_cert; return $?; fi
-  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_unblock; return $?; fi
-  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_block; return $?; fi
-  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_member; return $?; fi
-  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_leader; return $?; fi
-  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_log; return $?; fi
-  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_explain; return $?; fi
-  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_wait; return $?; fi
-  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_status; return $?; fi
-  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_elect; return $?; fi
-  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_lock; return $?; fi
-  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_lease; return $?; fi
-  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_compact; return $?; fi
-  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_history; return $?; fi
-  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_watch; return $?; fi
-  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_txn; return $?; fi
-  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_outcome; return $?; fi
-  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_keys; return $?; fi
-  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftctl_incr; return $?; fi
-  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftctl_cas; return $?; fi
-  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftctl_del; return $?; fi
-  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftctl_put; return $?; fi
-  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftctl_get; return $?; fi
-  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftctl_submit; return $?; fi
-  if CompWordsContainsArray "${cmds3[@]}"; then _picocli_raftctl_etcd; return $?; fi
-  if CompWordsContainsArray "${cmds2[@]}"; then _picocli_raftctl_node; return $?; fi
-  if CompWordsContainsArray "${cmds1[@]}"; then _picocli_raftctl_withcluster; return $?; fi
-  if CompWordsContainsArray "${cmds0[@]}"; then _picocli_raftctl_localcluster; return $?; fi
+  if CompWordsContainsArray "${cmds46[@]}"; then _picocli_raftctl_completion; return $?; fi
+  if CompWordsContainsArray "${cmds45[@]}"; then _picocli_raftctl_version; return $?; fi
+  if CompWordsContainsArray "${cmds44[@]}"; then _picocli_raftctl_help; return $?; fi
+  if CompWordsContainsArray "${cmds43[@]}"; then _picocli_raftctl_scenario; return $?; fi
+  if CompWordsContainsArray "${cmds42[@]}"; then _picocli_raftctl_check; return $?; fi
+  if CompWordsContainsArray "${cmds41[@]}"; then _picocli_raftctl_torture; return $?; fi
+  if CompWordsContainsArray "${cmds40[@]}"; then _picocli_raftctl_simulate; return $?; fi
+  if CompWordsContainsArray "${cmds39[@]}"; then _picocli_raftctl_bench; return $?; fi
+  if CompWordsContainsArray "${cmds38[@]}"; then _picocli_raftctl_recover; return $?; fi
+  if CompWordsContainsArray "${cmds37[@]}"; then _picocli_raftctl_snapshot; return $?; fi
+  if CompWordsContainsArray "${cmds36[@]}"; then _picocli_raftctl_unblock; return $?; fi
+  if CompWordsContainsArray "${cmds35[@]}"; then _picocli_raftctl_block; return $?; fi
+  if CompWordsContainsArray "${cmds34[@]}"; then _picocli_raftctl_heal; return $?; fi
+  if CompWordsContainsArray "${cmds33[@]}"; then _picocli_raftctl_delay; return $?; fi
+  if CompWordsContainsArray "${cmds32[@]}"; then _picocli_raftctl_partition; return $?; fi
+  if CompWordsContainsArray "${cmds31[@]}"; then _picocli_raftctl_resume; return $?; fi
+  if CompWordsContainsArray "${cmds30[@]}"; then _picocli_raftctl_pause; return $?; fi
+  if CompWordsContainsArray "${cmds29[@]}"; then _picocli_raftctl_start; return $?; fi
+  if CompWordsContainsArray "${cmds28[@]}"; then _picocli_raftctl_kill; return $?; fi
+  if CompWordsContainsArray "${cmds27[@]}"; then _picocli_raftctl_token; return $?; fi
+  if CompWordsContainsArray "${cmds26[@]}"; then _picocli_raftctl_cert; return $?; fi
+  if CompWordsContainsArray "${cmds25[@]}"; then _picocli_raftctl_member; return $?; fi
+  if CompWordsContainsArray "${cmds24[@]}"; then _picocli_raftctl_leader; return $?; fi
+  if CompWordsContainsArray "${cmds23[@]}"; then _picocli_raftctl_log; return $?; fi
+  if CompWordsContainsArray "${cmds22[@]}"; then _picocli_raftctl_explain; return $?; fi
+  if CompWordsContainsArray "${cmds21[@]}"; then _picocli_raftctl_wait; return $?; fi
+  if CompWordsContainsArray "${cmds20[@]}"; then _picocli_raftctl_status; return $?; fi
+  if CompWordsContainsArray "${cmds19[@]}"; then _picocli_raftctl_elect; return $?; fi
+  if CompWordsContainsArray "${cmds18[@]}"; then _picocli_raftctl_lock; return $?; fi
+  if CompWordsContainsArray "${cmds17[@]}"; then _picocli_raftctl_lease; return $?; fi
+  if CompWordsContainsArray "${cmds16[@]}"; then _picocli_raftctl_compact; return $?; fi
+  if CompWordsContainsArray "${cmds15[@]}"; then _picocli_raftctl_history; return $?; fi
+  if CompWordsContainsArray "${cmds14[@]}"; then _picocli_raftctl_watch; return $?; fi
+  if CompWordsContainsArray "${cmds13[@]}"; then _picocli_raftctl_txn; return $?; fi
+  if CompWordsContainsArray "${cmds12[@]}"; then _picocli_raftctl_outcome; return $?; fi
+  if CompWordsContainsArray "${cmds11[@]}"; then _picocli_raftctl_keys; return $?; fi
+  if CompWordsContainsArray "${cmds10[@]}"; then _picocli_raftctl_incr; return $?; fi
+  if CompWordsContainsArray "${cmds9[@]}"; then _picocli_raftctl_cas; return $?; fi
+  if CompWordsContainsArray "${cmds8[@]}"; then _picocli_raftctl_del; return $?; fi
+  if CompWordsContainsArray "${cmds7[@]}"; then _picocli_raftctl_put; return $?; fi
+  if CompWordsContainsArray "${cmds6[@]}"; then _picocli_raftctl_get; return $?; fi
+  if CompWordsContainsArray "${cmds5[@]}"; then _picocli_raftctl_submit; return $?; fi
+  if CompWordsContainsArray "${cmds4[@]}"; then _picocli_raftctl_etcd; return $?; fi
+  if CompWordsContainsArray "${cmds3[@]}"; then _picocli_raftctl_node; return $?; fi
+  if CompWordsContainsArray "${cmds2[@]}"; then _picocli_raftctl_withcluster; return $?; fi
+  if CompWordsContainsArray "${cmds1[@]}"; then _picocli_raftctl_localcluster; return $?; fi
+  if CompWordsContainsArray "${cmds0[@]}"; then _picocli_raftctl_learn; return $?; fi
 
   # No subcommands were specified; generate completions for the top-level command.
   _picocli_raftctl; return $?;
@@ -295,9 +319,45 @@ function _picocli_raftctl() {
   # Get completion data
   local curr_word=${COMP_WORDS[COMP_CWORD]}
 
-  local commands="local-cluster with-cluster node etcd submit get put del cas incr keys outcome txn watch history compact lease lock elect status wait explain log leader member block unblock cert token snapshot recover bench simulate torture check scenario help version completion"
+  local commands="learn local-cluster with-cluster node etcd submit get put del cas incr keys outcome txn watch history compact lease lock elect status wait explain log leader member cert token kill start pause resume partition delay heal block unblock snapshot recover bench simulate torture check scenario help version completion"
   local flag_opts=""
   local arg_opts=""
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `learn` subcommand.
+function _picocli_raftctl_learn() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '--task' '--open'"
+  local arg_opts="'-o' '--output' '--pages'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--pages')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
@@ -315,7 +375,7 @@ function _picocli_raftctl_localcluster() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--ephemeral' '--tls' '--keep-revision' '--drop-tokens' '--detach' '--open'"
+  local flag_opts="'-h' '--help' '--ephemeral' '--paper' '--tls' '--keep-revision' '--drop-tokens' '--detach' '--open'"
   local arg_opts="'-o' '--output' '-n' '--nodes' '--name' '--data' '--base-port' '--slow' '--restore' '--exec' '--exec-protocol' '--script'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
@@ -390,8 +450,8 @@ function _picocli_raftctl_withcluster() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--keep-on-failure'"
-  local arg_opts="'-o' '--output' '-n' '--nodes' '--exec' '--exec-protocol'"
+  local flag_opts="'-h' '--help' '--keep-on-failure' '--paper'"
+  local arg_opts="'-o' '--output' '-n' '--nodes' '--faults' '--exec' '--exec-protocol'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
 
@@ -405,6 +465,12 @@ function _picocli_raftctl_withcluster() {
       ;;
     '-n'|'--nodes')
       return
+      ;;
+    '--faults')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
     '--exec')
       return
@@ -2028,150 +2094,6 @@ function _picocli_raftctl_member() {
   fi
 }
 
-# Generates completions for the options and subcommands of the `block` subcommand.
-function _picocli_raftctl_block() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
-  local FORMAT_option_args=("text" "json") # --output values
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '-o'|'--output')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
-      return $?
-      ;;
-    '--from')
-      return
-      ;;
-    '--to')
-      return
-      ;;
-    '-e'|'--endpoints')
-      return
-      ;;
-    '--timeout')
-      return
-      ;;
-    '--tls-ca')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--tls-cert')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--tls-key')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--token-file')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-  esac
-  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local currIndex
-    currIndex=$(currentPositionalIndex "block" "${arg_opts}" "${flag_opts}")
-    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
-      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
-    fi
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
-# Generates completions for the options and subcommands of the `unblock` subcommand.
-function _picocli_raftctl_unblock() {
-  # Get completion data
-  local curr_word=${COMP_WORDS[COMP_CWORD]}
-  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
-
-  local commands=""
-  local flag_opts="'-h' '--help' '--all'"
-  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
-  local FORMAT_option_args=("text" "json") # --output values
-
-  type compopt &>/dev/null && compopt +o default
-
-  case ${prev_word} in
-    '-o'|'--output')
-      local IFS=$'\n'
-      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
-      return $?
-      ;;
-    '--from')
-      return
-      ;;
-    '--to')
-      return
-      ;;
-    '-e'|'--endpoints')
-      return
-      ;;
-    '--timeout')
-      return
-      ;;
-    '--tls-ca')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--tls-cert')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--tls-key')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-    '--token-file')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
-      ;;
-  esac
-  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
-
-  if [[ "${curr_word}" == -* ]]; then
-    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
-  else
-    local positionals=""
-    local currIndex
-    currIndex=$(currentPositionalIndex "unblock" "${arg_opts}" "${flag_opts}")
-    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
-      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
-    fi
-    local IFS=$'\n'
-    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
-  fi
-}
-
 # Generates completions for the options and subcommands of the `cert` subcommand.
 function _picocli_raftctl_cert() {
   # Get completion data
@@ -2298,6 +2220,432 @@ function _picocli_raftctl_token() {
     currIndex=$(currentPositionalIndex "token" "${arg_opts}" "${flag_opts}")
     if (( currIndex >= 0 && currIndex <= 0 )); then
       positionals=$( compReplyArray "${ACTION_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `kill` subcommand.
+function _picocli_raftctl_kill() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--for' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--for')
+      return
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "kill" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `start` subcommand.
+function _picocli_raftctl_start() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "start" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `pause` subcommand.
+function _picocli_raftctl_pause() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--for' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--for')
+      return
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "pause" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `resume` subcommand.
+function _picocli_raftctl_resume() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "resume" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `partition` subcommand.
+function _picocli_raftctl_partition() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--for' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--for')
+      return
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "partition" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `delay` subcommand.
+function _picocli_raftctl_delay() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--for' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--for')
+      return
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "delay" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `heal` subcommand.
+function _picocli_raftctl_heal() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--name'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--name')
+      return
+      ;;
+  esac
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `block` subcommand.
+function _picocli_raftctl_block() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help'"
+  local arg_opts="'-o' '--output' '--from' '--to' '--for' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--from')
+      return
+      ;;
+    '--to')
+      return
+      ;;
+    '--for')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "block" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
+    fi
+    local IFS=$'\n'
+    COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
+  fi
+}
+
+# Generates completions for the options and subcommands of the `unblock` subcommand.
+function _picocli_raftctl_unblock() {
+  # Get completion data
+  local curr_word=${COMP_WORDS[COMP_CWORD]}
+  local prev_word=${COMP_WORDS[COMP_CWORD-1]}
+
+  local commands=""
+  local flag_opts="'-h' '--help' '--all'"
+  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local FORMAT_option_args=("text" "json") # --output values
+
+  type compopt &>/dev/null && compopt +o default
+
+  case ${prev_word} in
+    '-o'|'--output')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--from')
+      return
+      ;;
+    '--to')
+      return
+      ;;
+    '-e'|'--endpoints')
+      return
+      ;;
+    '--timeout')
+      return
+      ;;
+    '--tls-ca')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-cert')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--tls-key')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+  esac
+  local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
+
+  if [[ "${curr_word}" == -* ]]; then
+    COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
+  else
+    local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "unblock" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 2147483647 )); then
+      positionals=$( compReplyArray "${NODE_pos_param_args[@]}" )
     fi
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
@@ -2529,9 +2877,10 @@ function _picocli_raftctl_simulate() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--shrink'"
-  local arg_opts="'-o' '--output' '--seed' '--seeds' '--time' '--nodes' '--nemesis' '--trace' '--history' '--page'"
+  local arg_opts="'-o' '--output' '--seed' '--seeds' '--time' '--nodes' '--nemesis' '--without' '--trace' '--history' '--page'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("partition" "flapping-leader" "slow-disk" "full-disk" "crash-storm" "clock-jump" "membership-churn" "lost-disk" "bit-rot") # --nemesis values
+  local RULE_option_args=("pre-vote" "stored-vote" "truncate-at-conflict" "majority-commit" "log-matching" "up-to-date-vote" "own-term-commit" "read-quorum" "sessions" "install-snapshot" "joint-consensus") # --without values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2556,6 +2905,11 @@ function _picocli_raftctl_simulate() {
     '--nemesis')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${NAME_option_args[@]}" ) )
+      return $?
+      ;;
+    '--without')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${RULE_option_args[@]}" ) )
       return $?
       ;;
     '--trace')
@@ -2739,9 +3093,10 @@ function _picocli_raftctl_scenario() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--processes'"
-  local arg_opts="'-o' '--output' '--trace' '--page' '--pages'"
+  local flag_opts="'-h' '--help' '--processes' '--story' '--open'"
+  local arg_opts="'-o' '--output' '--without' '--trace' '--page' '--pages'"
   local FORMAT_option_args=("text" "json") # --output values
+  local RULE_option_args=("pre-vote" "stored-vote" "truncate-at-conflict" "majority-commit" "log-matching" "up-to-date-vote" "own-term-commit" "read-quorum" "sessions" "install-snapshot" "joint-consensus") # --without values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2749,6 +3104,11 @@ function _picocli_raftctl_scenario() {
     '-o'|'--output')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--without')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${RULE_option_args[@]}" ) )
       return $?
       ;;
     '--trace')

@@ -54,7 +54,8 @@ public final class TaskAttempt {
       throw lesson.fault(task.line(), "the goals of the task are reached before it begins");
     }
     task.solution().forEach(this::run);
-    if (openGoal() instanceof Goal goal) {
+    Goal goal = openGoal();
+    if (goal != null) {
       throw lesson.fault(goal.line(), "the solution does not reach this goal");
     }
   }

@@ -50,10 +50,12 @@ public final class StoryPage {
   /// @param titles of the lessons in their order, by the names of their files, which need no
   ///   quoting
   public static String index(SequencedMap<String, String> titles) {
-    String item = "<li><a href=\"%s\">%s</a></li>";
     String items =
         titles.entrySet().stream()
-            .map(it -> item.formatted(it.getKey(), DataPage.escaped(it.getValue())))
+            .map(
+                it ->
+                    "<li><a href=\"%s\">%s</a></li>"
+                        .formatted(it.getKey(), DataPage.escaped(it.getValue())))
             .collect(Collectors.joining("\n"));
     return DataPage.plain(DataPage.resource("lesson/index.html").replace("@LESSONS@", items));
   }

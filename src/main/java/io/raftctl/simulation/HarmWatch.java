@@ -16,6 +16,7 @@ import io.raftctl.store.CommandText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,7 +50,7 @@ final class HarmWatch {
   private final SortedMap<EntryId, Commit> commits = new TreeMap<>();
 
   /// The times at which clients got the answers to their writes.
-  private final SortedMap<EntryId, Long> acknowledged = new TreeMap<>();
+  private final TreeMap<EntryId, Long> acknowledged = new TreeMap<>();
 
   /// The term and the commit index of each node that led at the end of its last turn.
   private final SortedMap<NodeId, EntryId> leading = new TreeMap<>();
@@ -156,8 +157,9 @@ final class HarmWatch {
     if (leader == null || !leader.leads()) {
       return;
     }
-    commits.keySet().stream()
-        .filter(id -> commits.get(id).term < leader.term() && lacks(leader, id))
+    commits.entrySet().stream()
+        .filter(it -> it.getValue().term < leader.term() && lacks(leader, it.getKey()))
+        .map(Map.Entry::getKey)
         .max(Comparator.comparing(acknowledged::containsKey))
         .ifPresent(id -> lost(id, leader));
   }
@@ -226,10 +228,12 @@ final class HarmWatch {
 
   /// A leader does not send the snapshot that a follower needs.
   void withholdsSnapshot(NodeId leader, NodeId to) {
-    if (world.node(to).raft() instanceof Raft follower && isReachable(leader, to)) {
-      String text = "node %s had discarded entry %d, and sent node %s no snapshot in its place";
-      long lacking = follower.last().index() + 1;
-      waiting.computeIfAbsent(to, _ -> deviates(leader, text.formatted(leader, lacking, to)));
+    Raft follower = world.node(to).raft();
+    if (follower != null && isReachable(leader, to)) {
+      String text =
+          "node %s had discarded entry %d, and sent node %s no snapshot in its place"
+              .formatted(leader, follower.last().index() + 1, to);
+      waiting.computeIfAbsent(to, _ -> deviates(leader, text));
     }
   }
 
@@ -255,8 +259,10 @@ final class HarmWatch {
   /// A leader appends a request although its log has it at `index`.
   void repeats(NodeId node, RequestId request, long index) {
     repeated.put(request, index);
-    String text = "node %s took a retry for a new request, although entry %d of its log held it";
-    deviates(node, text.formatted(node, index));
+    deviates(
+        node,
+        "node %s took a retry for a new request, although entry %d of its log held it"
+            .formatted(node, index));
   }
 
   /// Watches the answer to a write.
@@ -292,8 +298,11 @@ final class HarmWatch {
           && raft != null
           && raft.leads()
           && !reachesMajority(raft)) {
-        String text = "node %s answered a read, although no majority had confirmed that it leads";
-        Harm.Cause cause = deviates(node, text.formatted(node));
+        Harm.Cause cause =
+            deviates(
+                node,
+                "node %s answered a read, although no majority had confirmed that it leads"
+                    .formatted(node));
         latest
             .filter(id -> id.index() > asOf.index())
             .ifPresent(id -> readsOldValue(words, reply, id, cause));

@@ -193,8 +193,11 @@ final class MissingRule implements InjectedBug {
       if (own <= commit || !isIsolatedWithout(Rule.MAJORITY_COMMIT)) {
         return super.replicatedIndex(members, syncedIndex);
       }
-      String text = "node %s committed entry %d, although it reached no majority";
-      harms.deviates(id, commit + 1, own, text.formatted(id, own));
+      harms.deviates(
+          id,
+          commit + 1,
+          own,
+          "node %s committed entry %d, although it reached no majority".formatted(id, own));
       return own;
     }
 

@@ -98,12 +98,14 @@ public final class ScriptedWorld {
 
   /// The first harm that the missing rule has done; null if there is none so far.
   public @Nullable Harm harm() {
-    return cluster.injectedBug().harms() instanceof HarmWatch harms ? harms.harm() : null;
+    HarmWatch harms = cluster.injectedBug().harms();
+    return harms == null ? null : harms.harm();
   }
 
   /// Whether a node has taken a step that the missing rule forbids.
   public boolean hasDeviated() {
-    return cluster.injectedBug().harms() instanceof HarmWatch harms && harms.hasDeviated();
+    HarmWatch harms = cluster.injectedBug().harms();
+    return harms != null && harms.hasDeviated();
   }
 
   ScriptedWorld(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
@@ -422,8 +424,11 @@ public final class ScriptedWorld {
 
   /// A commit index that a client may know: that of the node that it asks, if this node leads.
   private long known(@Nullable NodeId asked) {
-    boolean leads = asked != null && state(asked).role().equals("leader");
-    return (leads ? Optional.of(asked) : leader()).map(id -> state(id).commitIndex()).orElse(0L);
+    return Optional.ofNullable(asked)
+        .filter(id -> state(id).role().equals("leader"))
+        .or(this::leader)
+        .map(id -> state(id).commitIndex())
+        .orElse(0L);
   }
 
   /// Reads as a client.

@@ -232,7 +232,8 @@ final class World {
     } else {
       states.seen(node, loop.raft());
       observers.events().turned(nowMicros(), node);
-      if (injectedBug.harms() instanceof HarmWatch harms) {
+      HarmWatch harms = injectedBug.harms();
+      if (harms != null) {
         harms.turned(loop.raft());
       }
     }

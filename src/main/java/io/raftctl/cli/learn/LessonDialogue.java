@@ -74,7 +74,8 @@ final class LessonDialogue {
       text.paragraph("You predicted %d of %d outcomes.".formatted(right, questions));
     }
     Story broken = played.broken();
-    if (broken != null && broken.harm() instanceof Harm harm) {
+    Harm harm = broken == null ? null : broken.harm();
+    if (broken != null && harm != null) {
       pause();
       text.heading("The same story without the rule '" + harm.rule().word() + "'");
       broken.steps().stream().skip(broken.sharedSteps()).forEach(text::step);

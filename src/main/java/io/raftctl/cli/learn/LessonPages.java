@@ -76,11 +76,14 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
   private static JsonData data(Lesson lesson) throws ClusterException {
     PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, true);
     JsonData data = run(played.story()).and("title", lesson.title());
-    if (played.broken() instanceof Story broken && broken.harm() instanceof Harm harm) {
+    Story broken = played.broken();
+    Harm harm = broken == null ? null : broken.harm();
+    if (broken != null && harm != null) {
       data.and("broken", run(broken).and("sharedSteps", broken.sharedSteps()));
       data.and("harm", StoryText.forPage(harm));
     }
-    return lesson.task() instanceof Task task ? data.and("task", task(lesson, task)) : data;
+    Task task = lesson.task();
+    return task != null ? data.and("task", task(lesson, task)) : data;
   }
 
   private static JsonData run(Story story) {

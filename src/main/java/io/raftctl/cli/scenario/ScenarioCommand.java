@@ -143,7 +143,8 @@ public final class ScenarioCommand extends Subcommand {
     }
     String text = ScenarioFiles.read(name, console);
     if (text == null) {
-      text = BuiltInScenarios.named(name) instanceof Story own ? own.text() : Course.text(name);
+      Story own = BuiltInScenarios.named(name);
+      text = own != null ? own.text() : Course.text(name);
     }
     if (text == null) {
       throw ClusterException.usage(
@@ -195,7 +196,8 @@ public final class ScenarioCommand extends Subcommand {
             : PageFile.at(PageFile.folder(directory, opener.folder().toString()).resolve(file));
     ExitCode code = playSimulated(lesson, recorded, report);
     try {
-      if (recorded.written() instanceof Path written) {
+      Path written = recorded.written();
+      if (written != null) {
         opener.open(written);
       }
       return code;
