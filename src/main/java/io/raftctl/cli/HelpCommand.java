@@ -43,7 +43,7 @@ final class HelpCommand extends Subcommand {
       report.console().out().print(words.isEmpty() ? "" : "\nIn Raft:\n");
     }
     StoryText text = new StoryText(report.console().out());
-    words.forEach(word -> text.item("%-17s".formatted(word.name()), word.meaning()));
+    words.forEach(word -> text.item("%-15s  ".formatted(word.name()), word.meaning()));
     return ExitCode.DONE;
   }
 }

@@ -2,11 +2,14 @@ package io.raftctl.learn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.simulation.fault.Rule;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The words of Raft, for `raftctl help WORD`. docs/learn/course.md has the same table.
@@ -27,9 +30,23 @@ public final class Glossary {
     }
   }
 
-  /// The word with this name, in any case and with or without hyphens; null if there is none.
+  /// The word or the rule with this name, in any case and with or without hyphens. A word may have
+  /// an ending, as in `votes` and `committed`.
+  ///
+  /// @return null if there is none
   public static @Nullable Word find(String name) throws IOException {
-    return all().stream().filter(it -> plain(it.name).equals(plain(name))).findAny().orElse(null);
+    Stream<Word> rules =
+        Arrays.stream(Rule.values())
+            .map(
+                it ->
+                    new Word(
+                        it.word(),
+                        "The rule that %s (%s). Without it: %s."
+                            .formatted(it.text(), it.section(), it.harm())));
+    return Stream.concat(all().stream(), rules)
+        .filter(it -> plain(name).matches(plain(it.name) + "(s|ted)?"))
+        .findFirst()
+        .orElse(null);
   }
 
   private static String plain(String name) {

@@ -43,6 +43,8 @@ public final class LessonReader {
   /// The verbs that change nothing, so that a goal can be checked after each line.
   private static final List<String> OF_GOALS = List.of("show", "status", "log");
 
+  static final String HINT = "see docs/learn/lessons.md";
+
   private static final int CHOICES_MAX = 9;
 
   /// A line for students, with the text after its first word.
@@ -66,7 +68,7 @@ public final class LessonReader {
   }
 
   static ClusterException fault(String source, int line, String cause) {
-    return ClusterException.usage(source + ", line " + line + ": " + cause, "");
+    return ClusterException.usage(source + ", line " + line + ": " + cause, HINT);
   }
 
   private void separate(String text) {

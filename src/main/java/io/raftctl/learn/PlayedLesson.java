@@ -29,7 +29,7 @@ public record PlayedLesson(Lesson lesson, Story story, @Nullable Story broken) {
 
   private static Story completed(Story story) throws ClusterException {
     if (story.failure() != null) {
-      throw ClusterException.usage(story.failure().text(), "");
+      throw ClusterException.usage(story.failure().text(), LessonReader.HINT);
     }
     return story;
   }

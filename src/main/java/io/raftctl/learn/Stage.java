@@ -25,8 +25,16 @@ final class Stage {
   /// @param output with its error, if it has failed
   record Ran(String line, Interpreter.Result result, String output) {
     boolean meets(List<Expectation> conditions) {
+      return complaint(conditions).isEmpty();
+    }
+
+    /// The first difference from the conditions; empty if all are met.
+    String complaint(List<Expectation> conditions) {
       return conditions.stream()
-          .allMatch(it -> it.complaint(line, result.exitCode(), output).isEmpty());
+          .map(it -> it.complaint(line, result.exitCode(), output))
+          .filter(it -> !it.isEmpty())
+          .findFirst()
+          .orElse("");
     }
   }
 

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the script of a lesson once, and records its [Story].
 final class Storyteller {
   /// For a script that has no text of its own for the run without the rule.
-  private static final String PARTING =
-      "During the next command, a node breaks the rule. From here on, the run differs from the"
-          + " story that the comments tell.";
+  private static final String PARTING = "During the next command, a node first breaks the rule.";
 
   private final Lesson lesson;
   private final @Nullable Rule without;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// lines. The same lines give the same run, so a line is undone by running all others again.
 public final class TaskAttempt {
   /// The verbs that every task allows.
-  private static final List<String> HARMLESS = List.of("show", "status", "log", "sleep");
+  private static final List<String> HARMLESS = List.of("show", "status", "log", "sleep", "wait");
 
   private final Lesson lesson;
   private final Task task;
@@ -41,7 +41,7 @@ public final class TaskAttempt {
     Story.Failure failure =
         fresh.runScript(setup, lesson.source(), line -> fresh.run(line).result(), _ -> {});
     if (failure != null) {
-      throw ClusterException.usage(failure.text(), "");
+      throw ClusterException.usage(failure.text(), LessonReader.HINT);
     }
     fresh.run("show"); // Starts the nodes, so that no setting can follow.
     return fresh;
@@ -56,7 +56,10 @@ public final class TaskAttempt {
     task.solution().forEach(this::run);
     Goal goal = openGoal();
     if (goal != null) {
-      throw lesson.fault(goal.line(), "the solution does not reach this goal");
+      throw lesson.fault(
+          goal.line(),
+          "the solution does not reach this goal: "
+              + cluster.run(goal.command()).complaint(goal.conditions()));
     }
   }
 
@@ -76,6 +79,9 @@ public final class TaskAttempt {
     String verb = words.get(words.getFirst().equals("at") && words.size() > 2 ? 2 : 0);
     if (!verb.equals("help") && !verbs().isEmpty() && !verbs().contains(verb)) {
       return "this task has no '%s'; use %s".formatted(verb, String.join(", ", verbs()));
+    }
+    if (verb.equals("sleep") && words.getLast().matches("[0-9.]+")) {
+      return "give the time a unit, as in 'sleep 10ms' or 'sleep 1s'";
     }
     Stage.Ran ran = cluster.run(line);
     boolean onlyShows = List.of("show", "status", "log", "help").contains(verb);

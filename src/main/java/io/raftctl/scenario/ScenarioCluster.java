@@ -136,8 +136,13 @@ public final class ScenarioCluster implements Cluster {
     } catch (RuntimeException | AssertionError e) {
       broken = true;
       if (hasDeviated()) {
+        boolean isAboutCommit = String.valueOf(e.getMessage()).contains("committed");
         throw ClusterException.negative(
-            "the run ends here, because a node has noticed the damage and halts", "");
+            isAboutCommit
+                ? "the run ends here: a node halts, because the leader contradicts its committed"
+                      + " entries"
+                : "the run ends here: a node halts, because its state has become impossible",
+            "");
       }
       throw ClusterException.negative(
           (e instanceof Violation ? "the nodes violated an invariant: " : "a node failed: ")

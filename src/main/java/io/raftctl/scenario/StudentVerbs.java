@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The verbs with which a student moves a simulated cluster step by step, and looks at it.
 final class StudentVerbs {
   private static final int ENTRIES_SHOWN = 5;
-  private static final long STEP_MICROS = 50_000;
+  private static final long STEP_MICROS = 1_000;
   private static final long ANSWER_MICROS = 2_000_000;
   private static final List<String> SENT = List.of("put", "del", "cas", "incr", "get");
 
@@ -89,6 +89,8 @@ final class StudentVerbs {
     if (got instanceof Answer.Done(_, Reply reply)) {
       line.print(reply.text().isEmpty() ? "no value" : reply.text());
       line.exitWith(reply.ok() ? 0 : 1);
+    } else if (got instanceof Answer.Unavailable(String reason, _)) {
+      throw ClusterException.unavailable(reason, "");
     } else {
       ClientVerbs.requireSuccess(got == null ? new Answer.Indeterminate("no answer") : got);
     }
@@ -117,7 +119,7 @@ final class StudentVerbs {
           .forEach(cell -> row.add(cell.toString()));
       LongStream.rangeClosed(first, last).forEach(at -> row.add(node.entry(at)));
       if (node.lastIndex() > 0 && node.lastIndex() < first) {
-        row.set(4, "ends at " + node.lastIndex());
+        row.set(4, "(log ends at " + node.lastIndex() + ")");
       }
       rows.add(row);
     }

@@ -180,7 +180,8 @@ final class HarmWatch {
                     answered == null ? Objects.requireNonNull(commits.get(id)).micros : answered),
                 leader.id(),
                 leader.term()),
-        "Leader Completeness (Figure 3): a committed entry is in the log of every later leader.",
+        "Leader Completeness (Figure 3): a committed entry is in the log of every leader of a"
+            + " higher term.",
         causeAt(id.index()));
   }
 
@@ -330,6 +331,6 @@ final class HarmWatch {
   }
 
   static String name(EntryId id) {
-    return id.index() == 0 ? "no entry" : "entry " + id.index() + " of term " + id.term();
+    return "entry " + id.index() + " of term " + id.term();
   }
 }

@@ -91,8 +91,12 @@ final class MissingRule implements InjectedBug {
     } else if (rule == Rule.UP_TO_DATE_VOTE && theirs.compareTo(own) < 0) {
       harms.deviates(
           voter,
-          "node %s voted for node %s, whose log ended with %s. Its own log ended with %s"
-              .formatted(voter, reply.to(), HarmWatch.name(theirs), HarmWatch.name(own)));
+          "node %s voted for node %s, whose log %s. Its own log ended with %s"
+              .formatted(
+                  voter,
+                  reply.to(),
+                  theirs.index() == 0 ? "was empty" : "ended with " + HarmWatch.name(theirs),
+                  HarmWatch.name(own)));
     }
   }
 

@@ -5,6 +5,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.simulation.invariants.DurableModel;
 import io.raftctl.simulation.invariants.Safety;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a simulated node as a student sees it. A node that is down shows its disk.
@@ -14,7 +15,11 @@ public final class NodePicture {
   private final Safety safety;
   private final DurableModel disk;
 
-  NodePicture(SimulatedNode node, Safety safety) {
+  /// The entries on the disk of a node that is down, synced or not.
+  private final List<EntryId> stored;
+
+  NodePicture(SimulatedNode node, Safety safety, List<EntryId> stored) {
+    this.stored = stored;
     this.node = node;
     this.raft = node.raft();
     this.safety = safety;
@@ -40,7 +45,9 @@ public final class NodePicture {
   }
 
   public long lastIndex() {
-    return raft == null ? disk.lastIndex() : raft.last().index();
+    return raft != null
+        ? raft.last().index()
+        : stored.isEmpty() ? disk.lastIndex() : stored.getLast().index();
   }
 
   /// An entry with its term, as in `(t2 x=a)`; in square brackets if the node knows that it is
@@ -49,10 +56,11 @@ public final class NodePicture {
     if (index > lastIndex()) {
       return "";
     }
-    if (index < (raft == null ? disk.base().index() + 1 : raft.firstIndex())) {
+    long first = raft == null ? lastIndex() + 1 - stored.size() : raft.firstIndex();
+    if (index < first) {
       return "[snapshot]";
     }
-    EntryId id = raft == null ? disk.at(index) : raft.idAt(index);
+    EntryId id = raft == null ? stored.get((int) (index - first)) : raft.idAt(index);
     String text = "t" + id.term() + " " + EntryLabel.of(safety.written(id));
     return raft != null && index <= raft.commitIndex() ? "[" + text + "]" : "(" + text + ")";
   }

@@ -262,7 +262,9 @@ public final class ScriptedWorld {
   }
 
   public NodePicture picture(NodeId id) {
-    return new NodePicture(cluster.node(id), cluster.safety());
+    SimulatedNode node = cluster.node(id);
+    List<EntryId> stored = node.running() ? List.of() : log(id).stream().map(Line::id).toList();
+    return new NodePicture(node, cluster.safety(), stored);
   }
 
   /// The directions that are cut, each as `FROM>TO`.

@@ -7,6 +7,7 @@ import io.raftctl.learn.Course;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,11 +62,11 @@ final class Progress {
   }
 
   private void add(String line) {
-    lines.remove(line);
     lines.add(line);
     try {
       Files.createDirectories(file.getParent());
-      Files.write(file, lines, UTF_8);
+      // Another lesson may be open in another terminal.
+      Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     } catch (IOException unwritable) {
       // The student can still name the next lesson.
     }

@@ -34,6 +34,9 @@ final class RuleStory {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
+      if (report.console().isWatched() && tried == 1) {
+        report.console().err().println("Trying further seeds; this can take half a minute.");
+      }
       RuleSearch.Found found =
           search.run(seeds.first() + tried, Thread.currentThread()::isInterrupted);
       if (found != null) {

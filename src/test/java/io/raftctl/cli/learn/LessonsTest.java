@@ -179,6 +179,34 @@ class LessonsTest {
             "Solved.");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '/',
+      textBlock =
+          """
+          split-votes / true  / partition 1 5 | 2 3 | 4; timeout 1 2; sleep 10ms
+          replication / true  / partition 1 2 3 | 4 5; put x b; put x a
+          members     / false / member remove 3 4 5; kill 3; put x a
+          figure-8    / false / sleep 10
+          """)
+  void taskIsJudgedByTheClusterAndNotByItsSolution(String name, boolean solves, String lines) {
+    Run run = run(List.of(lines.split("; ", -1)), "learn", name, "--task");
+
+    assertThat(run.out().contains("Solved.")).as(run.out()).isEqualTo(solves);
+  }
+
+  @Test
+  void lessonsInTwoTerminalsKeepEachOthersProgress() {
+    Map<String, String> env = Map.of("XDG_STATE_HOME", folder.toString());
+    Progress one = new Progress(env);
+    Progress other = new Progress(env);
+
+    one.finish("reads");
+    other.finish("members");
+
+    assertThat(List.of("reads", "members")).allMatch(new Progress(env)::isDone);
+  }
+
   @Test
   void laterGoalCountsOnlyAfterTheEarlierOne() {
     Run run =
@@ -201,6 +229,8 @@ class LessonsTest {
     String harm =
         run(List.of(), "scenario", "run", "who-may-lead", "--without", "up-to-date-vote").out();
     assertThat(manual).contains(harm.substring(harm.indexOf("Harm:")));
+    assertThat(run(List.of(), "help", "committed").out()).startsWith("commit ");
+    assertThat(run(List.of(), "help", "up-to-date-vote").out()).contains("§5.4.1");
     for (Glossary.Word word : Glossary.all()) {
       assertThat(manual).contains("| %s | %s |".formatted(word.name(), word.meaning()));
       assertThat(text(run(List.of(), "help", word.name().toLowerCase(Locale.ROOT))))
