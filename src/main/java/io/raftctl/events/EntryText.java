@@ -1,6 +1,7 @@
 package io.raftctl.events;
 
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.RequestFormat;
@@ -11,10 +12,13 @@ import io.raftctl.store.keyspace.RequestFormat;
 public record EntryText(boolean command, String text) implements EntryContent {
   private static final int BYTES_MAX = 64;
 
+  static final EntryText CONFIGURATION = new EntryText(false, "configuration");
+  static final EntryText JOINT = new EntryText(false, "joint configuration");
+
   static EntryText of(EntryStart entry) {
     return switch (entry.kind()) {
       case NO_OP -> new EntryText(false, "no-op");
-      case CONFIGURATION -> new EntryText(false, "configuration");
+      case CONFIGURATION -> ConfigurationFormat.isJoint(entry.data()) ? JOINT : CONFIGURATION;
       case COMMAND -> ofCommand(entry);
     };
   }

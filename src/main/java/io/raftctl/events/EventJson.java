@@ -152,7 +152,12 @@ public final class EventJson {
     json.put("what", what);
     json.put("index", id.index());
     json.put("term", id.term());
-    json.put(text.command() ? "command" : "kind", text.text());
+    if (text.equals(EntryText.JOINT)) {
+      json.put("kind", EntryText.CONFIGURATION.text());
+      json.put("joint", true);
+    } else {
+      json.put(text.command() ? "command" : "kind", text.text());
+    }
   }
 
   private static void put(JsonObject json, MessageSummary message) {

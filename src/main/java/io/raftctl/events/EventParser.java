@@ -104,6 +104,9 @@ public final class EventParser {
   }
 
   private static EntryText text(JsonObject json) {
+    if (json.getBoolean("joint")) {
+      return EntryText.JOINT;
+    }
     boolean command = json.isString("command");
     return new EntryText(command, json.getString(command ? "command" : "kind", ""));
   }

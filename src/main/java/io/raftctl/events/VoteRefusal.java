@@ -16,13 +16,13 @@ public record VoteRefusal(Reason reason, EntryId own, EntryId theirs) {
   public enum Reason {
     /// The term of the request is over (§5.1).
     TERM,
+    /// The node has voted for another candidate in this term (§5.2).
+    VOTED,
     /// The candidate's log is less up-to-date than the node's log (§5.4.1).
     LOG,
     /// The node has lost its term and vote, and waits until all other members have reported their
     /// terms.
     FORGOTTEN,
-    /// The node has voted for another candidate in this term (§5.2).
-    VOTED,
     /// The node leads, or has recently had a message from a leader (thesis §4.2.3).
     LEADER
   }
@@ -30,27 +30,33 @@ public record VoteRefusal(Reason reason, EntryId own, EntryId theirs) {
   /// The reason for which a node has just refused this request; null if none of the reasons
   /// applies, for example because the node has changed since.
   static @Nullable VoteRefusal of(Message.FromCandidate request, Raft raft) {
-    return switch (request) {
-      case Message.RequestVote it -> of(it.term(), it.last(), raft, votedOther(it.from(), raft));
-      case Message.RequestPreVote it -> of(it.term(), it.last(), raft, Reason.LEADER);
-    };
-  }
-
-  private static @Nullable Reason votedOther(NodeId candidate, Raft raft) {
-    NodeId vote = raft.vote();
-    return vote == null || vote.equals(candidate) ? null : Reason.VOTED;
-  }
-
-  /// @param otherwise the reason if it is neither the term nor the log; may be null
-  private static @Nullable VoteRefusal of(
-      long term, EntryId theirs, Raft raft, @Nullable Reason otherwise) {
-    EntryId own = raft.last();
     Reason reason =
-        term < raft.term()
-            ? Reason.TERM
-            : theirs.compareTo(own) < 0
-                ? Reason.LOG
-                : raft.awaitedTerms() != null ? Reason.FORGOTTEN : otherwise;
-    return reason == null ? null : new VoteRefusal(reason, own, theirs);
+        switch (request) {
+          case Message.RequestVote it -> ofVote(it, raft);
+          case Message.RequestPreVote it -> ofPreVote(it, raft);
+        };
+    return reason == null ? null : new VoteRefusal(reason, raft.last(), request.last());
+  }
+
+  private static @Nullable Reason ofVote(Message.RequestVote request, Raft raft) {
+    if (request.term() < raft.term()) {
+      return Reason.TERM;
+    }
+    NodeId vote = raft.vote();
+    return vote == null || vote.equals(request.from())
+        ? ofDisk(request.last(), raft)
+        : Reason.VOTED;
+  }
+
+  private static Reason ofPreVote(Message.RequestPreVote request, Raft raft) {
+    Reason reason = request.term() < raft.term() ? Reason.TERM : ofDisk(request.last(), raft);
+    return reason == null ? Reason.LEADER : reason;
+  }
+
+  private static @Nullable Reason ofDisk(EntryId theirs, Raft raft) {
+    if (!raft.isUpToDate(theirs)) {
+      return Reason.LOG;
+    }
+    return raft.awaitedTerms() == null ? null : Reason.FORGOTTEN;
   }
 }

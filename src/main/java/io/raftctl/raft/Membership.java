@@ -368,6 +368,8 @@ final class Membership {
       return null;
     }
     EntryId id = state.append(leader, entry);
+    leader.vouchedBeforeChange.clear();
+    leader.peers.forEach((node, it) -> leader.vouchedBeforeChange.put(node, it.vouchedIndex()));
     leader.peers.keySet().retainAll(state.others());
     for (NodeId node : state.others()) {
       leader.peers.computeIfAbsent(node, _ -> election.progressFrom(id.index()));

@@ -476,10 +476,17 @@ public final class Raft {
 
   /// The voters whose disks hold all entries up to `index`, as far as this leader knows; empty if
   /// this node does not lead.
+  ///
+  /// @param index at least the commit index
   public List<NodeId> holders(long index) {
     return state.role instanceof Role.Leader leader
         ? replication.holders(leader, index)
         : List.of();
+  }
+
+  /// Whether the log of a candidate with this last entry is new enough for this node's vote.
+  public boolean isUpToDate(EntryId last) {
+    return state.rules.isUpToDate(last, state.log.last());
   }
 
   /// The last entry that each peer is known to have synced; empty if this node does not lead.

@@ -200,10 +200,18 @@ final class Replication {
     }
   }
 
-  /// The voters whose disks hold all entries up to `index`, as far as the leader knows.
+  /// The voters whose disks hold all entries up to `index`, as far as the leader knows. Voters that
+  /// a later entry removes are among them: they may have been needed for the commit (§6).
   List<NodeId> holders(Role.Leader leader, long index) {
-    return state.members().allVoters().stream()
-        .filter(node -> synced(leader, node) >= index)
+    return state.configurations.since(index).stream()
+        .flatMap(members -> members.allVoters().stream())
+        .distinct()
+        .sorted()
+        .filter(
+            node ->
+                node.equals(state.id()) || leader.peers.containsKey(node)
+                    ? synced(leader, node) >= index
+                    : leader.vouchedBeforeChange.getOrDefault(node, 0L) >= index)
         .toList();
   }
 

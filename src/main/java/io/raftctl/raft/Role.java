@@ -114,6 +114,10 @@ sealed interface Role {
 
     final SortedMap<NodeId, Progress> peers = new TreeMap<>();
 
+    /// The last entry that each peer had on disk when the latest configuration was appended. It
+    /// serves only to report which removed voters have helped to commit an entry.
+    final TreeMap<NodeId, Long> vouchedBeforeChange = new TreeMap<>();
+
     /// The size of this leader's own entries that are not handed out to be applied yet.
     long uncommittedBytes;
 

@@ -136,6 +136,18 @@ class StageBrowserTest {
     assertThat(browser.run(first)).isEqualTo(List.of(true, (Long) whole.getLast() - 100));
   }
 
+  @Test
+  void nodeThatIsDownKnowsNoEntryToBeCommitted() {
+    resize(1280, 600);
+    browser.run(LOGS);
+    String filled = "return byId('logs').rows[2].querySelectorAll('.committed, .mark').length";
+    assertThat((Long) browser.run(filled)).isPositive();
+
+    browser.run("run.add({at: 1, node: '2', now: {up: false}}); draw(1e6)");
+
+    assertThat(browser.run(filled)).isEqualTo(0L);
+  }
+
   private static void resize(int width, int height) {
     Map<String, Object> window =
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false);

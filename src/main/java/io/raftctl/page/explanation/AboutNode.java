@@ -39,9 +39,10 @@ final class AboutNode {
     if (node.unrecorded()) {
       sentences.add(say("log.unrecorded"));
     } else if (node.answers() || node.last() > 0) {
+      String known = node.commit() == 0 ? "log" : "log.committed";
       sentences.add(
           say(
-              node.last() == 0 ? "log.empty" : node.commit() == 0 ? "log" : "log.committed",
+              node.last() == 0 ? "log.empty" : node.up() || isUnreached ? known : "log.down",
               Map.of("last", node.last(), "commit", node.commit(), "applied", node.applied())));
     }
     if (node.answers() && !node.unrecorded()) {

@@ -109,7 +109,6 @@ public final class Texts {
     List<String> values = words.subList(2, words.size());
     return switch (words.getFirst()) {
       case "put" -> words.get(1) + "=" + String.join(" ", values);
-      case "incr" -> words.get(1) + "+" + (values.isEmpty() ? "1" : values.getFirst());
       case "del" -> "−" + words.get(1);
       default -> command;
     };

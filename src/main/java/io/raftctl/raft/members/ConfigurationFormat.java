@@ -174,6 +174,18 @@ public final class ConfigurationFormat {
     }
   }
 
+  /// Whether the first bytes of a configuration show that it is joint.
+  public static boolean isJoint(byte[] start) {
+    ByteBuffer buffer = ByteBuffer.wrap(start);
+    try {
+      buffer.get();
+      nodes(buffer);
+      return buffer.getInt() > 0;
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      return false; // The bytes end among the voters.
+    }
+  }
+
   /// The version of the formats that a damaged configuration allowed, as its first byte shows.
   ///
   /// If that byte is damaged, too, the answer is [FormatVersion#RELEASE_0_2]. It is wrong for a

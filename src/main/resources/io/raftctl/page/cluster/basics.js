@@ -122,6 +122,9 @@ const state = node => (!node.up ? 'down' : node.paused ? 'paused' : node.role);
 /** Whether a node may run, but cannot be reached. */
 const isUnreached = node => !node.up && node.obstacle === 'network';
 
+/** Whether the process of a node has ended. Its commit index is lost then. */
+const isDown = node => !node.up && !isUnreached(node);
+
 /** The state of a node in words. */
 const stateName = node => (isUnreached(node) ? 'not reached' : state(node));
 

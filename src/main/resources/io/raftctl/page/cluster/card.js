@@ -128,7 +128,7 @@ function aboutNode(node, time, cluster) {
       // The log is unknown if the node has not answered since the first event.
       node.unrecorded
         ? say('log.unrecorded')
-        : (last || alive(node)) && say(!last ? 'log.empty' : commit ? 'log.committed' : 'log', {last, commit, applied}),
+        : (last || alive(node)) && say(!last ? 'log.empty' : isDown(node) ? 'log.down' : commit ? 'log.committed' : 'log', {last, commit, applied}),
       ...aboutPeers(node),
     ],
   };

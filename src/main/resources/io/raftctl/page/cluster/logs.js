@@ -71,7 +71,7 @@ function drawLogs({all, leader}, time) {
       })),
     ),
     limit = labelLengthMax(entries),
-    fitted = (text = '') => (text.length > limit ? text.slice(0, limit - 1) + '…' : text);
+    fitted = (text = '') => shortLabel(text, limit);
   const rows = nodes.map((node, i) => [
     {
       says: `Node ${node.id}`,
@@ -121,7 +121,7 @@ const legend = cells =>
   [
     'Filled: the node knows that the entry is committed.',
     cells.some(cell => cell.name?.includes('rival')) && 'Struck out: the leader has another entry here.',
-    cells.some(cell => cell.name?.includes('snapshot')) && 'Hatched: a snapshot has replaced entries.',
+    cells.some(cell => cell.name?.includes('snapshot')) && 'Hatched: a snapshot contains entries of this column.',
     cells.some(cell => cell.old) && 'Red tag: the entry that was here before.',
     'The small number is the term.',
   ]
@@ -135,7 +135,13 @@ function indexMarks(peers, node, [from, to]) {
   return marks.length > 1 ? 'both' : marks[0]?.[0];
 }
 
-const labelOf = name => (name === 'configuration' ? 'config' : brief(name));
+const labelOf = name => (name === 'configuration' ? 'config' : name === 'joint configuration' ? 'joint' : brief(name));
+
+/** A label in at most this many characters. If `incr n` is too long, it becomes n+1. */
+function shortLabel(label, limit) {
+  const text = label.length > limit ? label.replace(/^incr (\S+)(?: (\d+))?$/, (_, key, by = 1) => `${key}+${by}`) : label;
+  return text.length > limit ? text.slice(0, limit - 1) + '…' : text;
+}
 
 /** The label of the entry that a node has lost at an index, unless it has that entry again. */
 function oldLabel(loss, node, [from, to]) {
@@ -156,10 +162,10 @@ function cellOf(node, [from, end], leader) {
         }
       : {};
   const name = run.names.get(term + '.' + to) ?? '·',
-    known = to <= node.commit,
+    known = to <= (isDown(node) ? node.snapshot : node.commit), // A snapshot is on the disk, and has only committed entries.
     isCut = from < stored && from <= node.snapshot, // The first of these folded entries are only in a snapshot.
     on = `e${term}.${to}`;
-  const rival = !player.predicts && !known && leader && leader.last >= to && termAt(leader, to) !== term,
+  const rival = !player.predicts && to > node.commit && leader && leader.last >= to && termAt(leader, to) !== term,
     says = from < to ? '×' + shortCount(to - (isCut ? stored : from) + 1) : labelOf(name);
   const terms = node.log
     .filter(([first], i) => first <= to && (node.log[i + 1]?.[0] ?? to + 1) > from)
@@ -170,7 +176,7 @@ function cellOf(node, [from, end], leader) {
     says,
     note: term,
     runs: `--runs:linear-gradient(90deg,${terms.map((each, i) => `${colour(each)} ${(100 * i) / terms.length}% ${(100 * (i + 1)) / terms.length}%`)})`,
-    title: `Entry ${to} of term ${term}: ${name}${known ? ', committed' : rival ? ', will be replaced by the leader’s entry' : ', not committed'}${meanings(name).map(it => '\n' + it)}`,
+    title: `Entry ${to} of term ${term}: ${name}${known ? ', committed' : rival ? ', will be replaced by the leader’s entry' : ', not known to be committed'}${meanings(name).map(it => '\n' + it)}`,
     name: [
       known ? 'committed' : 'held',
       known && to > node.applied && 'waiting',
@@ -178,7 +184,7 @@ function cellOf(node, [from, end], leader) {
       !alive(node) && 'gone',
       from < to && 'fold',
       isCut && 'snapshot',
-      to === node.commit && 'mark',
+      known && to === node.commit && 'mark',
       chosen === on && 'chosen',
     ]
       .filter(Boolean)

@@ -53,7 +53,7 @@ class Run {
     const {node, what, now = {}, at} = event,
       was = {...(this.head.nodes[node] ?? blank(node))};
     if (what === 'appends' || what === 'holds')
-      this.names.set(event.term + '.' + event.index, event.command ?? event.kind);
+      this.names.set(event.term + '.' + event.index, event.command ?? (event.joint ? 'joint configuration' : event.kind));
     if (what === 'asks') this.calls.push({...event, end: null, outcome: null});
     if (what === 'finishes')
       Object.assign(this.calls.findLast(call => call.call === event.call) ?? {}, {end: at, outcome: event.outcome});

@@ -29,7 +29,7 @@ const meanings = text => Object.entries(TEXTS.words).flatMap(([word, meaning]) =
 /** A command as it fits into a cell: `put x 3` becomes x=3. */
 function brief(command) {
   const [verb, key, ...values] = command.match(/"(\\[^\n]|[^"\\])*"|[^ \t\r\n]+/g) ?? [];
-  const short = {__proto__: null, put: `${key}=${values.join(' ')}`, incr: `${key}+${values[0] ?? 1}`, del: `−${key}`};
+  const short = {__proto__: null, put: `${key}=${values.join(' ')}`, del: `−${key}`};
   return (key && short[verb]) || command;
 }
 const reads = command => /^(get|keys)\b/.test(command);

@@ -25,6 +25,8 @@ const storySlides = slidesOf(data),
     ...(data.task ? [{source: data.task, from: Infinity, steps: data.task.steps.slice(-1)}] : []),
   ],
   lesson = {position: 0, from: 0, open: null, glide: 0};
+const COMMANDS_LEGEND =
+  'A line with > is a command to the simulated cluster. “wait converged” waits until all logs are equal and applied, and “at 1” sends a request to node 1.';
 const letter = position => 'abcdefghi'[position];
 
 function turnTo(position) {
@@ -88,6 +90,7 @@ function tellSlide(told, slide) {
     else if (step.runs) tellCommand(told, step);
     else if (step.asks) ask(told, step.asks);
     else reveal(told, slide.answers);
+  if (slide === slides[0]) put(told, 'p', COMMANDS_LEGEND, 'dim');
   if (slide === storySlides.at(-1) && questions.length) {
     const right = questions.filter(question => question.chosen === question.right).length;
     put(told, 'p', `You predicted ${right} of ${questions.length} outcomes.`, 'score');
