@@ -70,7 +70,7 @@ class NodeProcessTest {
       environment.put(Options.variable(option), "x");
     }
     // Options without such a variable. That of `--packets` is RAFTCTL_BLOCK.
-    List.of("HELP", "OUTPUT", "EXIT_WITH_STDIN", "PACKETS")
+    List.of("HELP", "OUTPUT", "EXIT_WITH_STDIN", "PACKETS", "PAPER")
         .forEach(name -> environment.remove("RAFTCTL_" + name));
     assertThat(environment).containsKeys("RAFTCTL_EXEC", "RAFTCTL_DATA_DIR");
 

@@ -100,7 +100,8 @@ class InheritanceEndToEndTest {
         "lock a --; open; " + OF_LOCKS,
         "elect b --; closed; " + OF_LOCKS,
         "watch k --from 2 --; open; RAFTCTL_(COMMAND|WATCH_.*)=.*|file 0:.*",
-        "with-cluster -n 1 --; open; (RAFTCTL_COMMAND|(RAFTCTL|ETCDCTL)_ENDPOINTS|ETCDCTL_API)=.*",
+        "with-cluster -n 1 --; open;"
+            + " (RAFTCTL_(COMMAND|CLUSTER_DIR|ENDPOINTS)|ETCDCTL_(ENDPOINTS|API))=.*",
         "node --listen 127.0.0.1:0 --http 127.0.0.1:0 --data-dir d --exec; open; " + PIPES
       })
   void programInheritsTheStateOfTheCaller(String raftctl, String input, String differences)
