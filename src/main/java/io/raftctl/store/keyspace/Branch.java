@@ -1,9 +1,9 @@
 package io.raftctl.store.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
-import org.pcollections.TreePMap;
 
 /// The operations of a transaction that its comparisons select.
 ///
@@ -14,7 +14,7 @@ record Branch(boolean succeeded, List<Request.Operation> operations, List<Branch
 
   /// Evaluates the comparisons, and those of the selected inner transactions, with the keys as they
   /// are before the transaction.
-  static Branch of(Request.Txn txn, TreePMap<Bytes, KeyValue> pairs) {
+  static Branch of(Request.Txn txn, KeyTree pairs) {
     boolean hold = txn.compares().stream().allMatch(compare -> holds(compare, pairs));
     List<Request.Operation> operations = hold ? txn.success() : txn.failure();
     List<Branch> inner = new ArrayList<>();
@@ -40,11 +40,11 @@ record Branch(boolean succeeded, List<Request.Operation> operations, List<Branch
     return flat;
   }
 
-  private static boolean holds(Request.Compare compare, TreePMap<Bytes, KeyValue> pairs) {
-    TreePMap<Bytes, KeyValue> compared = compare.keys().of(pairs);
+  private static boolean holds(Request.Compare compare, KeyTree pairs) {
+    Collection<KeyValue> compared = pairs.in(compare.keys());
     return compared.isEmpty()
         ? compare.target() != Request.Target.VALUE && holds(compare, ABSENT)
-        : compared.values().stream().allMatch(pair -> holds(compare, pair));
+        : compared.stream().allMatch(pair -> holds(compare, pair));
   }
 
   private static boolean holds(Request.Compare compare, KeyValue pair) {

@@ -1,12 +1,13 @@
 package io.raftctl.store.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.pcollections.TreePMap;
 
 /// The events since the compacted revision, in chunks. It is immutable.
 ///
-/// Each chunk begins with all keys at its first revision. The maps of neighbouring chunks share
+/// Each chunk begins with all keys at its first revision. The trees of neighbouring chunks share
 /// most of their nodes, so a read at an old revision is cheap: it repeats the events of one chunk
 /// at most.
 ///
@@ -43,8 +44,8 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   /// @param events the events after that revision
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  record Chunk(long start, TreePMap<Bytes, KeyValue> keys, EventList events, long bytes) {
-    static Chunk startingAt(long start, TreePMap<Bytes, KeyValue> keys) {
+  record Chunk(long start, KeyTree keys, EventList events, long bytes) {
+    static Chunk startingAt(long start, KeyTree keys) {
       return new Chunk(start, keys, EventList.EMPTY, 0);
     }
 
@@ -84,12 +85,13 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
       return low;
     }
 
-    TreePMap<Bytes, KeyValue> at(long revision, KeyRange range) {
-      TreePMap<Bytes, KeyValue> then = range.of(keys);
+    /// A tree in which the keys of this range are as they were at a revision.
+    KeyTree at(long revision, KeyRange range) {
+      KeyTree then = keys;
       for (KeyChange event : events.subList(0, after(revision))) {
         KeyValue pair = event.pair();
         if (range.contains(pair.key())) {
-          then = pair.isDeletion() ? then.minus(pair.key()) : then.plus(pair.key(), pair);
+          then = then.with(pair);
         }
       }
       return then;
@@ -103,7 +105,7 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   }
 
   /// A history without events, which begins with these keys.
-  static KeyHistory startingAt(long revision, TreePMap<Bytes, KeyValue> keys) {
+  static KeyHistory startingAt(long revision, KeyTree keys) {
     return of(List.of(Chunk.startingAt(revision, keys)), false);
   }
 
@@ -130,7 +132,7 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
-  KeyHistory skippedTo(long revision, TreePMap<Bytes, KeyValue> keys) {
+  KeyHistory skippedTo(long revision, KeyTree keys) {
     return new KeyHistory(
         full.plus(open.start(), open), Chunk.startingAt(revision, keys), bytes, isLong);
   }
@@ -177,7 +179,7 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   /// Adds the events of the next revision.
   ///
   /// @param before all keys before these events, at the revision `last`
-  KeyHistory with(long last, TreePMap<Bytes, KeyValue> before, List<KeyChange> events) {
+  KeyHistory with(long last, KeyTree before, List<KeyChange> events) {
     boolean begins = open.isFull();
     Chunk old = begins ? Chunk.startingAt(last, before) : open;
     Chunk longer = old.with(events);
@@ -205,8 +207,8 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   }
 
   /// The keys of a range at a revision that is not older than [#first].
-  TreePMap<Bytes, KeyValue> at(long revision, KeyRange range) {
-    return chunkOf(revision).at(revision, range);
+  Collection<KeyValue> at(long revision, KeyRange range) {
+    return chunkOf(revision).at(revision, range).in(range);
   }
 
   /// Drops everything before a revision. This frees the memory of values that only older revisions

@@ -1,7 +1,6 @@
 package io.raftctl.store.keyspace;
 
 import java.util.Arrays;
-import org.pcollections.TreePMap;
 
 /// The keys of a request, as etcd's protocol names them.
 ///
@@ -60,17 +59,5 @@ public record KeyRange(Bytes start, Bytes end) {
     KeyRange allowed = prefix(prefix);
     return start.startsWith(prefix)
         && (allowed.isUnbounded() || (!isUnbounded() && end.compareTo(allowed.end) <= 0));
-  }
-
-  /// The part of the map whose keys are in the range.
-  <V> TreePMap<Bytes, V> of(TreePMap<Bytes, V> map) {
-    if (isSingleKey()) {
-      V value = map.get(start);
-      return value == null ? TreePMap.empty() : TreePMap.singleton(start, value);
-    }
-    if (isUnbounded()) {
-      return map.tailMap(start);
-    }
-    return start.compareTo(end) < 0 ? map.subMap(start, end) : TreePMap.empty();
   }
 }

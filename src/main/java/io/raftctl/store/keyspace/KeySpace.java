@@ -36,15 +36,15 @@ public final class KeySpace implements StateMachine.State {
       new KeySpace(
           0,
           NOT_COMPACTED,
-          TreePMap.empty(),
+          KeyTree.EMPTY,
           TreePMap.empty(),
           0,
-          KeyHistory.startingAt(0, TreePMap.empty()),
+          KeyHistory.startingAt(0, KeyTree.EMPTY),
           UnrecordedWrite.NONE);
 
   private final long revision;
   private final long compacted;
-  private final TreePMap<Bytes, KeyValue> pairs;
+  private final KeyTree pairs;
   private final TreePMap<Long, Lease> leases;
 
   /// The length of all keys and values.
@@ -56,7 +56,7 @@ public final class KeySpace implements StateMachine.State {
   KeySpace(
       long revision,
       long compacted,
-      TreePMap<Bytes, KeyValue> pairs,
+      KeyTree pairs,
       TreePMap<Long, Lease> leases,
       long length,
       KeyHistory history,
@@ -78,7 +78,7 @@ public final class KeySpace implements StateMachine.State {
     if (hasRevisions()) {
       return this;
     }
-    long oldest = pairs.isEmpty() ? NOT_COMPACTED : 2;
+    long oldest = pairs.size() == 0 ? NOT_COMPACTED : 2;
     return new KeySpace(
         1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs), unrecorded);
   }
@@ -135,7 +135,7 @@ public final class KeySpace implements StateMachine.State {
     return history.skips(first) ? history.afterGaps(first) : kept;
   }
 
-  TreePMap<Bytes, KeyValue> pairs() {
+  KeyTree pairs() {
     return pairs;
   }
 
@@ -229,7 +229,7 @@ public final class KeySpace implements StateMachine.State {
 
   /// The keys of a range, in the order of their bytes.
   public Collection<KeyValue> pairs(KeyRange range) {
-    return range.of(pairs).values();
+    return pairs.in(range);
   }
 
   /// The most keys that a request would read and change in one step. Every node does a step between
@@ -241,8 +241,8 @@ public final class KeySpace implements StateMachine.State {
   /// The number of keys that a request would read and change.
   long keysOf(Request request) {
     return switch (request) {
-      case Request.Range range -> RangeReader.keysRead(range, range.keys().of(pairs).size());
-      case Request.DeleteRange delete -> delete.keys().of(pairs).size();
+      case Request.Range range -> RangeReader.keysRead(range, pairs.in(range.keys()).size());
+      case Request.DeleteRange delete -> pairs.in(delete.keys()).size();
       case Request.Txn txn ->
           comparedKeys(txn) + Math.max(keysOf(txn.success()), keysOf(txn.failure()));
       case Request.LeaseRevoke(long id) -> {
@@ -254,7 +254,7 @@ public final class KeySpace implements StateMachine.State {
   }
 
   private long comparedKeys(Request.Txn txn) {
-    return txn.compares().stream().mapToLong(it -> it.keys().of(pairs).size()).sum();
+    return txn.compares().stream().mapToLong(it -> pairs.in(it.keys()).size()).sum();
   }
 
   private long keysOf(List<Request.Operation> operations) {
@@ -270,12 +270,12 @@ public final class KeySpace implements StateMachine.State {
   }
 
   /// The keys of a range at a revision; 0 or below for the newest.
-  TreePMap<Bytes, KeyValue> at(long wanted, KeyRange range) throws StoreException {
+  Collection<KeyValue> at(long wanted, KeyRange range) throws StoreException {
     if (wanted <= 0) {
-      return range.of(pairs);
+      return pairs.in(range);
     }
     requireReadable(wanted);
-    return wanted == revision ? range.of(pairs) : history.at(wanted, range);
+    return wanted == revision ? pairs.in(range) : history.at(wanted, range);
   }
 
   void requireReadable(long wanted) throws StoreException {
@@ -295,7 +295,7 @@ public final class KeySpace implements StateMachine.State {
   public int hash(long revision) throws StoreException {
     Checksum hash = new CRC32C();
     hash.update(1); // Clients take 0 for a missing hash.
-    for (KeyValue pair : at(revision, KeyRange.ALL).values()) {
+    for (KeyValue pair : at(revision, KeyRange.ALL)) {
       pair.addTo(hash);
     }
     return (int) hash.getValue();
@@ -325,11 +325,7 @@ public final class KeySpace implements StateMachine.State {
   /// The key space after a write.
   ///
   /// @param growth the change of the length of all keys and values
-  KeySpace next(
-      TreePMap<Bytes, KeyValue> now,
-      TreePMap<Long, Lease> held,
-      long growth,
-      List<KeyChange> events) {
+  KeySpace next(KeyTree now, TreePMap<Long, Lease> held, long growth, List<KeyChange> events) {
     if (events.isEmpty() || !hasRevisions()) {
       return new KeySpace(revision, compacted, now, held, length + growth, history, unrecorded);
     }
@@ -348,11 +344,7 @@ public final class KeySpace implements StateMachine.State {
   /// @param first the first key that the write changed
   /// @param last the last key that it changed
   KeySpace nextWithoutHistory(
-      TreePMap<Bytes, KeyValue> now,
-      TreePMap<Long, Lease> held,
-      long growth,
-      Bytes first,
-      Bytes last) {
+      KeyTree now, TreePMap<Long, Lease> held, long growth, Bytes first, Bytes last) {
     long next = revision + 1;
     KeyHistory none = KeyHistory.startingAt(next, now);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);

@@ -70,9 +70,9 @@ public final class KeySpaceFormat {
       out.writeLong(lease.remainingSeconds());
     }
     List<Chunk> chunks = space.history().chunks();
-    TreePMap<Bytes, KeyValue> first = chunks.getFirst().keys();
+    KeyTree first = chunks.getFirst().keys();
     out.writeLong(first.size());
-    for (KeyValue pair : first.values()) {
+    for (KeyValue pair : first.in(KeyRange.ALL)) {
       FieldFormat.write(pair, out);
     }
     out.writeBoolean(space.history().isLong());
@@ -133,10 +133,11 @@ public final class KeySpaceFormat {
       Lease lease = Lease.granted(id, ttlSeconds).withRemaining(in.readLong());
       leases = leases.plus(id, lease);
     }
-    TreePMap<Bytes, KeyValue> pairs = TreePMap.empty();
+    KeyTree pairs = KeyTree.EMPTY;
     for (long left = in.readLong(); left > 0; left--) {
       KeyValue pair = FieldFormat.pair(in);
-      pairs = pairs.plus(pair.key(), pair);
+      require(!pair.isDeletion());
+      pairs = pairs.with(pair);
     }
     boolean isLong = in.readBoolean();
     List<Chunk> chunks = new ArrayList<>();
@@ -147,8 +148,8 @@ public final class KeySpaceFormat {
               ? start > 0
               : start == revision || (version == WITH_GAPS && start > revision));
       revision = start;
-      TreePMap<Bytes, KeyValue> keys = pairs;
-      TreePMap<Bytes, KeyValue> before = pairs; // All keys at the previous revision.
+      KeyTree keys = pairs;
+      KeyTree before = pairs; // All keys at the previous revision.
       List<KeyChange> events = new ArrayList<>();
       for (int left = in.readInt(); left > 0; left--) {
         int flags = in.readUnsignedByte();
@@ -158,7 +159,7 @@ public final class KeySpaceFormat {
         }
         KeyValue pair = pair(flags, revision, pairs, in);
         events.add(new KeyChange(pair, before.get(pair.key())));
-        pairs = pair.isDeletion() ? pairs.minus(pair.key()) : pairs.plus(pair.key(), pair);
+        pairs = pairs.with(pair);
       }
       chunks.add(Chunk.startingAt(start, keys).with(events));
     }
@@ -169,14 +170,13 @@ public final class KeySpaceFormat {
         revision > 1 ? Math.min(compacted, revision) : compacted,
         pairs,
         attached(leases, pairs),
-        pairs.values().stream().mapToLong(KeyValue::length).sum(),
+        pairs.in(KeyRange.ALL).stream().mapToLong(KeyValue::length).sum(),
         KeyHistory.of(chunks, isLong),
         UnrecordedWrite.NONE);
   }
 
   /// Reads an event, and returns its key after the change. `pairs` has the keys before the event.
-  private static KeyValue pair(
-      int flags, long revision, TreePMap<Bytes, KeyValue> pairs, DataInputStream in)
+  private static KeyValue pair(int flags, long revision, KeyTree pairs, DataInputStream in)
       throws IOException {
     Bytes key = FieldFormat.bytes(in);
     KeyValue old = pairs.get(key);
@@ -187,10 +187,10 @@ public final class KeySpaceFormat {
     return KeyValue.put(old, key, value, revision, (flags & LEASED) != 0 ? in.readLong() : 0);
   }
 
-  private static TreePMap<Long, Lease> attached(
-      TreePMap<Long, Lease> leases, TreePMap<Bytes, KeyValue> pairs) throws IOException {
+  private static TreePMap<Long, Lease> attached(TreePMap<Long, Lease> leases, KeyTree pairs)
+      throws IOException {
     TreePMap<Long, Lease> attached = leases;
-    for (KeyValue pair : pairs.values()) {
+    for (KeyValue pair : pairs.in(KeyRange.ALL)) {
       if (pair.lease() != 0) {
         Lease lease = attached.get(pair.lease());
         if (lease == null) {

@@ -19,12 +19,13 @@ public final class LongDeletion {
   private final long count;
   private final Iterator<Bytes> left;
 
-  private LongDeletion(KeySpace before, Request request, Update update, Collection<Bytes> keys) {
+  private LongDeletion(
+      KeySpace before, Request request, Update update, long count, Iterator<Bytes> keys) {
     this.before = before;
     this.request = request;
     this.update = update;
-    this.count = keys.size();
-    this.left = keys.iterator();
+    this.count = count;
+    this.left = keys;
   }
 
   /// Whether a request can be done in steps, however many keys it deletes.
@@ -42,13 +43,13 @@ public final class LongDeletion {
     }
     RequestRules.check(request);
     Update update = new Update(before);
-    return new LongDeletion(
-        before,
-        request,
-        update,
-        request instanceof Request.DeleteRange delete
-            ? delete.keys().of(before.pairs()).keySet()
-            : update.removeLease(((Request.LeaseRevoke) request).id()).keys());
+    if (request instanceof Request.DeleteRange delete) {
+      Collection<KeyValue> pairs = before.pairs(delete.keys());
+      Iterator<Bytes> keys = pairs.stream().map(KeyValue::key).iterator();
+      return new LongDeletion(before, request, update, pairs.size(), keys);
+    }
+    Collection<Bytes> keys = update.removeLease(((Request.LeaseRevoke) request).id()).keys();
+    return new LongDeletion(before, request, update, keys.size(), keys.iterator());
   }
 
   /// Whether this deletion was begun for this key space and this request.

@@ -1,10 +1,10 @@
 package io.raftctl.store.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.pcollections.TreePMap;
 
 /// Selects, sorts and limits the keys of a range.
 final class RangeReader {
@@ -33,14 +33,14 @@ final class RangeReader {
 
   /// @param revision the revision for the header
   /// @param found all keys of the range
-  static Result.Range read(Request.Range range, long revision, TreePMap<Bytes, KeyValue> found) {
+  static Result.Range read(Request.Range range, long revision, Collection<KeyValue> found) {
     long count = found.size();
     if (range.countOnly()) {
       return new Result.Range(revision, List.of(), count, false);
     }
     Request.Sort sort = range.sort();
     long limit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
-    Stream<KeyValue> pairs = found.values().stream();
+    Stream<KeyValue> pairs = found.stream();
     if (isBounded(range)) {
       pairs =
           pairs.filter(

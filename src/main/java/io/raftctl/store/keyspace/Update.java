@@ -4,6 +4,7 @@ import static io.raftctl.store.keyspace.StoreException.require;
 
 import io.raftctl.store.keyspace.StoreException.Code;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class Update {
 
   private Bytes lastKey = Bytes.EMPTY;
 
-  private TreePMap<Bytes, KeyValue> pairs;
+  private KeyTree pairs;
   private TreePMap<Long, Lease> leases;
 
   /// The change of the length of all keys and values.
@@ -85,14 +86,14 @@ final class Update {
   /// A read in a transaction includes the changes of earlier operations, unless the read names a
   /// revision.
   private Result.Range range(Request.Range range) throws StoreException {
-    TreePMap<Bytes, KeyValue> found =
-        range.revision() <= 0 ? range.keys().of(pairs) : before.at(range.revision(), range.keys());
+    Collection<KeyValue> found =
+        range.revision() <= 0 ? pairs.in(range.keys()) : before.at(range.revision(), range.keys());
     return RangeReader.read(range, revision(), found);
   }
 
   private void requireKey(Request.Put put) throws StoreException {
     require(
-        !(put.ignoreValue() || put.ignoreLease()) || pairs.containsKey(put.key()),
+        !(put.ignoreValue() || put.ignoreLease()) || pairs.get(put.key()) != null,
         Code.KEY_NOT_FOUND);
   }
 
@@ -131,7 +132,7 @@ final class Update {
   }
 
   private Result.DeleteRange delete(Request.DeleteRange delete) {
-    List<KeyValue> deleted = List.copyOf(delete.keys().of(pairs).values());
+    List<KeyValue> deleted = List.copyOf(pairs.in(delete.keys()));
     deleted.forEach(old -> delete(old.key()));
     return new Result.DeleteRange(
         revision(), deleted.size(), delete.previous() ? deleted : List.of());
@@ -141,7 +142,7 @@ final class Update {
     Bytes key = pair.key();
     // `old` may come from an earlier change by this write; `previous` is the key before the write.
     KeyValue previous = eventBytes == 0 ? old : before.get(key);
-    pairs = pair.isDeletion() ? pairs.minus(key) : pairs.plus(key, pair);
+    pairs = pairs.with(pair);
     growth += (pair.isDeletion() ? 0 : pair.length()) - (old == null ? 0 : old.length());
     add(new KeyChange(pair, previous));
     long oldLease = old == null ? 0 : old.lease();

@@ -7,8 +7,8 @@
 /// ```
 ///
 /// Read [io.raftctl.store.keyspace.Request] first, then [io.raftctl.store.keyspace.KeySpace] and
-/// [io.raftctl.store.keyspace.KeyHistory]. The package uses no clock and no thread, and iterates in
-/// the order of keys.
+/// [io.raftctl.store.keyspace.KeyHistory]. `KeyTree` holds the keys. The package uses no clock and
+/// no thread, and iterates in the order of keys.
 @NullMarked
 package io.raftctl.store.keyspace;
 

@@ -1,0 +1,108 @@
+package io.raftctl.store.keyspace;
+
+import java.util.Arrays;
+
+/// The sorted keys of one node of a [KeyTree]. It is immutable.
+///
+/// Each key is an object somewhere in the heap, and reading it mostly misses the processor's cache.
+/// So the index has the head of each key in one array: its first eight bytes after the prefix that
+/// all keys share. A search reads a key only if the heads are equal.
+final class KeyIndex {
+  /// Limits the memory of the index if keys are very long.
+  private static final int PREFIX_BYTES_MAX = 256;
+
+  private final Bytes[] keys;
+  private final long[] heads;
+
+  /// All keys begin with these bytes.
+  private final byte[] prefix;
+
+  /// The length of `prefix`, so that a search need not read that array.
+  private final int prefixLength;
+
+  private KeyIndex(Bytes[] keys, long[] heads, byte[] prefix) {
+    this.keys = keys;
+    this.heads = heads;
+    this.prefix = prefix;
+    this.prefixLength = prefix.length;
+  }
+
+  /// @param keys ascending and different; the caller must not change the array any more
+  static KeyIndex of(Bytes[] keys) {
+    byte[] prefix = {};
+    if (keys.length > 1) {
+      byte[] first = keys[0].shared();
+      int length = Arrays.mismatch(first, keys[keys.length - 1].shared());
+      prefix = Arrays.copyOf(first, Math.min(length, PREFIX_BYTES_MAX));
+    }
+    long[] heads = new long[keys.length];
+    for (int at = 0; at < keys.length; at++) {
+      heads[at] = head(keys[at].shared(), prefix.length);
+    }
+    return new KeyIndex(keys, heads, prefix);
+  }
+
+  /// Eight bytes as a number, with zeros after the end of the key. So a lower head belongs to a
+  /// lower key.
+  private static long head(byte[] key, int from) {
+    long head = 0;
+    for (int at = from; at < from + Long.BYTES; at++) {
+      head = head << 8 | (at < key.length ? key[at] & 0xff : 0);
+    }
+    return head;
+  }
+
+  Bytes key(int at) {
+    return keys[at];
+  }
+
+  /// The position of a key. For a missing key it is negative, as in [Arrays#binarySearch].
+  int find(Bytes key) {
+    long head = head(key.shared(), prefixLength);
+    int low = 0;
+    int high = heads.length;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      int order =
+          heads[middle] == head
+              ? keys[middle].compareTo(key)
+              : Long.compareUnsigned(heads[middle], head);
+      if (order == 0) {
+        return middle;
+      }
+      low = order < 0 ? middle + 1 : low;
+      high = order < 0 ? high : middle;
+    }
+    // The heads say nothing about a key with another prefix. A key that is found needs no check.
+    int side = compareWithPrefix(key);
+    return -(side == 0 ? low : side < 0 ? 0 : heads.length) - 1;
+  }
+
+  /// 0 if the key begins with the prefix. Otherwise the key is before or after all keys.
+  private int compareWithPrefix(Bytes key) {
+    int length = Math.min(key.length(), prefix.length);
+    return Arrays.compareUnsigned(key.shared(), 0, length, prefix, 0, prefix.length);
+  }
+
+  /// The index with one more key, which belongs at this position.
+  KeyIndex with(int at, Bytes key) {
+    Bytes[] more = Arrays.copyOf(keys, keys.length + 1);
+    System.arraycopy(keys, at, more, at + 1, keys.length - at);
+    more[at] = key;
+    if (compareWithPrefix(key) != 0) {
+      return of(more);
+    }
+    long[] moreHeads = Arrays.copyOf(heads, more.length);
+    System.arraycopy(heads, at, moreHeads, at + 1, heads.length - at);
+    moreHeads[at] = head(key.shared(), prefix.length);
+    return new KeyIndex(more, moreHeads, prefix);
+  }
+
+  KeyIndex without(int at) {
+    Bytes[] fewer = Arrays.copyOf(keys, keys.length - 1);
+    long[] fewerHeads = Arrays.copyOf(heads, fewer.length);
+    System.arraycopy(keys, at + 1, fewer, at, fewer.length - at);
+    System.arraycopy(heads, at + 1, fewerHeads, at, fewer.length - at);
+    return new KeyIndex(fewer, fewerHeads, prefix);
+  }
+}
