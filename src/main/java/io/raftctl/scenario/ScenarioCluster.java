@@ -140,7 +140,7 @@ public final class ScenarioCluster implements Cluster {
         throw ClusterException.negative(
             isAboutCommit
                 ? "the run ends here: a node halts, because the leader contradicts its committed"
-                      + " entries"
+                    + " entries"
                 : "the run ends here: a node halts, because its state has become impossible",
             "");
       }
