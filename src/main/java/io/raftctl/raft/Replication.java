@@ -209,7 +209,7 @@ final class Replication {
         .sorted()
         .filter(
             node ->
-                node.equals(state.id()) || leader.peers.containsKey(node)
+                (node.equals(state.id()) || leader.peers.containsKey(node))
                     ? synced(leader, node) >= index
                     : leader.vouchedBeforeChange.getOrDefault(node, 0L) >= index)
         .toList();
