@@ -93,22 +93,26 @@ class LocalClusterEndToEndTest {
         .containsPattern("(?m)^[234] .* leader ");
   }
 
-  /// No command is running when the faults end.
+  /// No command is running when the faults end. All commands are processes of their own, because
+  /// TLS is a setting of a whole process.
   @Test
   @LongRun
   void timedFaultsOfADetachedClusterEndByThemselvesOrWithIt() throws Exception {
-    raftctl.run("local-cluster", "--detach", "--tls", "-n", "2", "--name", "apart").assertExit(0);
-    raftctl.run("kill", "1", "--for", "100ms").assertExit(0);
+    raftctl
+        .order("local-cluster", "--detach", "--tls", "-n", "2", "--name", "apart")
+        .run()
+        .assertExit(0);
+    raftctl.order("kill", "1", "--for", "100ms").run().assertExit(0);
     raftctl
         .script("pause 2 --for 100ms\npartition 1 --for 100ms", "local-cluster", "attach")
         .assertExit(0);
     raftctl.script("wait leader 1m\nput k v --timeout 1m", "local-cluster", "attach").assertExit(0);
 
-    raftctl.run("kill", "all", "--for", "1h").assertExit(0);
+    raftctl.order("kill", "all", "--for", "1h").run().assertExit(0);
     ClusterDescription broken = raftctl.description("apart");
-    raftctl.run("local-cluster", "stop").assertExit(0);
+    raftctl.order("local-cluster", "stop").run().assertExit(0);
     assertThat(broken.keeper().alive()).isFalse();
-    assertThat(raftctl.run("start", "all", "--name", "apart").err())
+    assertThat(raftctl.order("start", "all", "--name", "apart").run().err())
         .contains("the cluster apart is not running");
   }
 
