@@ -83,8 +83,8 @@ class HelpExamplesEndToEndTest {
   void exampleWorksAsPrinted(String example) throws Exception {
     ProcessRun run = RUNS.get(example).get();
 
-    // The cluster has never received this request, so the exit code is 1.
-    int expected = example.startsWith("raftctl outcome") ? 1 : 0;
+    // The cluster has never received the request of `outcome`, and a missing rule does harm.
+    int expected = example.startsWith("raftctl outcome") || example.contains("--without") ? 1 : 0;
     assertThat(run.exit()).as("%s%n%s%s", example, run.out(), run.err()).isEqualTo(expected);
     assertThat(run.err()).as(example).isEmpty();
   }
@@ -135,6 +135,7 @@ class HelpExamplesEndToEndTest {
   private static String before(String example) {
     String[] words = example.split(" ");
     return switch (words[0].equals("raftctl") ? words[1] : words[0]) {
+      case "learn" -> "exec < <(printf 'a\\na\\na\\nskip\\n')";
       case "local-cluster" ->
           example.contains("--restore") ? "raftctl snapshot save backup.snap >saved" : "";
       case "node" ->
@@ -272,6 +273,7 @@ class HelpExamplesEndToEndTest {
         .with(Launcher.environment())
         .with("PATH", folder.resolve("fakes") + ":" + path)
         .with("HOME", folder.toString())
+        .with("BROWSER", "true")
         .with("RAFTCTL_JAVA_OPTS", "-XX:TieredStopAtLevel=1") // Faster for runs that are short.
         .with("XDG_STATE_HOME", folder.resolve("state").toString())
         .with("RAFTCTL_ENDPOINTS", String.join(",", addresses.subList(0, 3)));
