@@ -7,6 +7,9 @@ import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.Polling;
 import io.raftctl.cluster.observed.NodeProbe;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -55,10 +58,28 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
     }
   }
 
-  /// Ends the fault. Returns false if the node does not answer, or if a sync has failed.
+  /// Ends the fault. Returns false if the node does not answer, or if a sync has failed that must
+  /// end it.
   private static boolean healsWithoutFailure(NodeProcess node) {
     return node.machine().heal()
-        && node.machine().effects().map(it -> it.syncsFailed() == 0).orElse(false);
+        && node.machine()
+            .effects()
+            .map(it -> it.syncsFailed() <= failedSnapshots(node.description().log()))
+            .orElse(false);
+  }
+
+  /// The number of snapshots that a node has given up since its last start because of a requested
+  /// failure. A node survives that, because it writes the snapshot anew.
+  static long failedSnapshots(Path log) {
+    try {
+      return Files.readAllLines(log, StandardCharsets.ISO_8859_1).reversed().stream()
+          .takeWhile(line -> !line.contains(" serves "))
+          .filter(
+              line -> line.matches(".*: cannot (write|store) \\w+ snapshot .*Input/output error.*"))
+          .count();
+    } catch (IOException e) {
+      return 0;
+    }
   }
 
   /// Flips bits in the files of one node, and waits until the node has restored them from the
