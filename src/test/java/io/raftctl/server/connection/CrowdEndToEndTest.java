@@ -218,12 +218,26 @@ class CrowdEndToEndTest {
         sockets.getLast().getOutputStream().write(unfinished);
       }
       assertThat(http("PUT /kv/small", "1")).isEqualTo("200");
-      assertThat(SmallPort.status(sockets.get(10))).isEqualTo(503);
+      // The budget has room for six of them, and the node reads the connections in any order.
+      Await.until("the others have an answer", () -> answered(sockets).size() >= 194);
+      for (Socket socket : answered(sockets)) {
+        assertThat(SmallPort.status(socket)).isEqualTo(503);
+      }
     } finally {
       for (Socket socket : sockets) {
         socket.close();
       }
     }
+  }
+
+  private static List<Socket> answered(List<Socket> sockets) throws IOException {
+    List<Socket> answered = new ArrayList<>();
+    for (Socket socket : sockets) {
+      if (socket.getInputStream().available() > 0) {
+        answered.add(socket);
+      }
+    }
+    return answered;
   }
 
   private static WatchRequest watchOf(String key) {
