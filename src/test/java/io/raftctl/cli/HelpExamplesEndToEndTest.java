@@ -148,7 +148,11 @@ class HelpExamplesEndToEndTest {
       case "put" -> "echo x >logo.png";
       case "elect" ->
           example.contains("--observe")
-              ? "raftctl elect scheduler -- sleep 90 & holder=$!; trap 'kill $holder; wait' EXIT"
+              ? """
+              raftctl elect scheduler -- sh -c 'touch elected; exec sleep 90' & holder=$!
+              trap 'kill $holder; wait' EXIT
+              until [ -e elected ]; do sleep .1; done
+              """
               : "";
       case "watch" ->
           """
