@@ -65,7 +65,7 @@ public enum Rule {
     return text;
   }
 
-  /// What happens without it.
+  /// The harm that follows if the rule is missing.
   public String harm() {
     return harm;
   }
