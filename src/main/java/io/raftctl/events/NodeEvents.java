@@ -226,7 +226,7 @@ public final class NodeEvents {
         || (message instanceof Message.PreVoteReply promise && !promise.granted());
   }
 
-  /// Why the node has just refused a vote or rejected entries; null for other messages.
+  /// The reason for a refused vote or for rejected entries; null for other messages.
   private MessageSummary.@Nullable Detail reason(Message message) {
     if (loop != null && message instanceof Message.AppendRejected rejected) {
       return rejection(rejected.previous(), loop.raft());

@@ -114,7 +114,7 @@ public final class PageFile {
     writeHtml(page.html(title));
   }
 
-  /// Writes another page in its place.
+  /// Writes this HTML instead of the page of the collected events.
   public void writeHtml(String html) throws IOException {
     try {
       write(file, html);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// Finds the local cluster on which a fault acts: the named one, or the one that other commands
 /// would ask, or else the only detached one.
 final class LocalClusterOption {
-  /// Has the directory of the cluster of `with-cluster`, whose command may use another registry.
+  /// `with-cluster` sets it to its directory, because its command may use another registry.
   static final String DIRECTORY_VARIABLE = "RAFTCTL_CLUSTER_DIR";
 
   private static final String LIST_HINT = "'raftctl local-cluster ls' lists all clusters";
