@@ -3,6 +3,8 @@ package io.raftctl.server;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
@@ -53,6 +55,11 @@ final class ClientPort implements AutoCloseable {
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
+            // Each connection gets one read in turn, so that a burst of calls delays heartbeats
+            // less.
+            .withChildOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
             .directExecutor() // No service blocks.
             .protocolNegotiator(connections)
             .handshakeTimeout(10, TimeUnit.SECONDS)

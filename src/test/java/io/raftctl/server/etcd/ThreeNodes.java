@@ -26,6 +26,10 @@ import java.util.stream.Collectors;
 
 /// A cluster of three nodes in this process, with a connection to each.
 final class ThreeNodes implements AutoCloseable {
+  /// The tests expect the leader to stay. The nodes and their clients share a process without the
+  /// start-up cache, and on a busy machine its first calls can keep a node busy for over a second.
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+
   private final Path folder;
   private final EtcdSettings etcd;
   private final IoThread io = new IoThread("test-client");
@@ -78,7 +82,7 @@ final class ThreeNodes implements AutoCloseable {
             members,
             List.of(),
             folder.resolve("node-" + node),
-            Duration.ofMillis(500),
+            ELECTION_TIMEOUT,
             Duration.ofMillis(50),
             false,
             false,
