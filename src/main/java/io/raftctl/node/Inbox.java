@@ -5,9 +5,6 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// Inputs that wait for the loop's next turn. The queue is bounded by bytes: an input that does not
 /// fit is refused, so that a flood cannot fill the heap.
@@ -27,122 +24,62 @@ final class Inbox {
   /// delays the next heartbeat.
   private static final long TURN_BYTES_MAX = 4 << 20;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition arrived = lock.newCondition();
   private final ArrayDeque<Input> urgent = new ArrayDeque<>();
   private final ArrayDeque<Input> inputs = new ArrayDeque<>();
   private final long bytesMax;
-  private final Executor afterArrivals;
+  private final Runnable arrived;
   private long bytes;
-  private boolean woken;
-  private boolean closed;
 
-  /// @param afterArrivals runs the wake-up for a command once the commands that arrived with it are
-  ///   added, too. An earlier wake-up would spend a turn and a sync on the first command alone
-  Inbox(long bytesMax, Executor afterArrivals) {
-    this.afterArrivals = afterArrivals;
+  /// @param arrived called after each input that was added
+  Inbox(long bytesMax, Runnable arrived) {
+    this.arrived = arrived;
     this.bytesMax = bytesMax;
   }
 
   /// Adds the input if there is room. An empty queue takes an input of any size.
   boolean offer(Input input) {
     long size = size(input);
-    lock.lock();
-    try {
+    synchronized (this) {
       boolean first = isUrgent(input);
       if (first ? urgent.size() == URGENT_MAX : bytes + size > bytesMax && bytes > 0) {
         return false;
       }
-      if (first) {
-        add(urgent, input);
-      } else {
-        bytes += size;
-        add(inputs, input);
-      }
-      return true;
-    } finally {
-      lock.unlock();
+      bytes += first ? 0 : size;
+      (first ? urgent : inputs).addLast(input);
     }
+    arrived.run();
+    return true;
   }
 
   /// Adds the input even without room: for the few inputs that the node itself produces.
   void put(Input input) {
-    lock.lock();
-    try {
+    synchronized (this) {
       bytes += size(input);
-      add(inputs, input);
-    } finally {
-      lock.unlock();
+      inputs.addLast(input);
     }
+    arrived.run();
   }
 
-  /// Ends the current or the next wait without an input.
-  void wake() {
-    lock.lock();
-    try {
-      woken = true;
-      arrived.signal();
-    } finally {
-      lock.unlock();
-    }
+  /// The size of the inputs, without heartbeats and votes.
+  synchronized long bytes() {
+    return bytes;
   }
 
-  /// Ends the current wait and prevents all later ones.
-  void close() {
-    lock.lock();
-    try {
-      closed = true;
-      arrived.signal();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Moves inputs to `target`, urgent ones first: at most `limit` inputs and a few megabytes. Waits
-  /// up to `nanos` for the first one.
+  /// Moves inputs to `target`, urgent ones first: at most `limit` inputs and a few megabytes.
   ///
-  /// @return whether [#wake] was called since the last time
-  boolean drainTo(List<Input> target, int limit, long nanos) throws InterruptedException {
-    lock.lock();
-    try {
-      long left = nanos;
-      while (inputs.isEmpty() && urgent.isEmpty() && left > 0 && !closed && !woken) {
-        left = arrived.awaitNanos(left);
-      }
-      int taken = 0;
-      for (; taken < limit && !urgent.isEmpty(); taken++) {
-        target.add(urgent.removeFirst());
-      }
-      long before = bytes;
-      for (; taken < limit && before - bytes < TURN_BYTES_MAX && !inputs.isEmpty(); taken++) {
-        Input input = inputs.removeFirst();
-        bytes -= size(input);
-        target.add(input);
-      }
-      boolean wasWoken = woken;
-      woken = false;
-      return wasWoken;
-    } finally {
-      lock.unlock();
+  /// @return whether inputs are left
+  synchronized boolean drainTo(List<Input> target, int limit) {
+    int taken = 0;
+    for (; taken < limit && !urgent.isEmpty(); taken++) {
+      target.add(urgent.removeFirst());
     }
-  }
-
-  private void add(ArrayDeque<Input> queue, Input input) {
-    queue.addLast(input);
-    if (!(input instanceof Input.Propose)) {
-      arrived.signal();
-    } else if (queue.size() == 1) {
-      afterArrivals.execute(this::signal);
+    long before = bytes;
+    for (; taken < limit && before - bytes < TURN_BYTES_MAX && !inputs.isEmpty(); taken++) {
+      Input input = inputs.removeFirst();
+      bytes -= size(input);
+      target.add(input);
     }
-  }
-
-  private void signal() {
-    lock.lock();
-    try {
-      arrived.signal();
-    } finally {
-      lock.unlock();
-    }
+    return !urgent.isEmpty() || !inputs.isEmpty();
   }
 
   private static boolean isUrgent(Input input) {
@@ -153,18 +90,7 @@ final class Inbox {
     return switch (input) {
       case Input.Propose proposal -> INPUT_BYTES + proposal.data().length;
       case Input.Received received -> INPUT_BYTES + size(received.message());
-      case Input.Clock _ -> INPUT_BYTES;
-      case Input.RoundTrips _ -> INPUT_BYTES;
-      case Input.Tick _ -> INPUT_BYTES;
-      case Input.Read _ -> INPUT_BYTES;
-      case Input.Transfer _ -> INPUT_BYTES;
-      case Input.ChangeMembers _ -> INPUT_BYTES;
-      case Input.Synced _ -> INPUT_BYTES;
-      case Input.Unreadable _ -> INPUT_BYTES;
-      case Input.RoomLeft _ -> INPUT_BYTES;
-      case Input.SnapshotsHeld _ -> INPUT_BYTES;
-      case Input.ChunkStored _ -> INPUT_BYTES;
-      case Input.SnapshotReceived _ -> INPUT_BYTES;
+      default -> INPUT_BYTES;
     };
   }
 
@@ -173,12 +99,8 @@ final class Inbox {
       return part.chunk().data().length;
     }
     if (message instanceof Message.EntriesReply reply) {
-      return size(reply.entries());
+      return Entry.size(reply.entries());
     }
-    return message instanceof Message.AppendEntries append ? size(append.entries()) : 0;
-  }
-
-  private static long size(List<Entry> entries) {
-    return entries.stream().mapToLong(Entry::size).sum();
+    return message instanceof Message.AppendEntries append ? Entry.size(append.entries()) : 0;
   }
 }

@@ -130,11 +130,7 @@ public final class NodeLoop {
       store.compact(effects.snapshots().compactTo());
     }
     snapshots.carryOut(effects.snapshots());
-    long bytes = 0;
-    for (Entry entry : effects.committed()) {
-      bytes += entry.size();
-    }
-    snapshots.applied(bytes, applier::state);
+    snapshots.applied(Entry.size(effects.committed()), applier::state);
   }
 
   /// The core takes full memory for a full disk, but the reply must name the right cause.

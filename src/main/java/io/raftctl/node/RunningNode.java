@@ -45,7 +45,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A node on real threads: one thread repeats the turns of a [NodeLoop], another one syncs the log.
+/// A node on real threads: [TurnThreads] repeat the turns of a [NodeLoop], and another thread syncs
+/// the log.
 public final class RunningNode implements Node {
   /// The most inputs in one turn. More wait for the next one, so that a flood does not delay a
   /// heartbeat.
@@ -54,6 +55,9 @@ public final class RunningNode implements Node {
   /// The size of the inbox: small if the heap is small.
   private static final long INBOX_BYTES_MAX =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  /// A turn with more bytes of inputs is worth a switch to another thread.
+  private static final long SHORT_TURN_BYTES_MAX = 64 << 10;
 
   /// New commands are refused while more entries than this are committed and not applied.
   private static final long UNAPPLIED_MAX = 100_000;
@@ -86,7 +90,7 @@ public final class RunningNode implements Node {
   /// Null if the loop's thread applies entries itself.
   private final @Nullable AsyncApplier asyncApplier;
 
-  private final Thread thread;
+  private final TurnThreads threads;
   private volatile NodeStatus status;
 
   private RunningNode(
@@ -98,12 +102,13 @@ public final class RunningNode implements Node {
       NodeClock clock,
       RandomGenerator random,
       NodeListener listener) {
-    this.inbox = new Inbox(INBOX_BYTES_MAX, transport::afterArrivals);
+    this.tickNanos = tick.toNanos();
+    this.threads = new TurnThreads("raft-" + config.id(), new Turns(), transport.socketThread());
+    this.inbox = new Inbox(INBOX_BYTES_MAX, threads::arrived);
     this.catchUp = new CatchUp(pending, inbox::put);
     this.storage = storage;
     this.listener = listener;
     this.clock = clock;
-    this.tickNanos = tick.toNanos();
     this.hasLeases = config.features().checkQuorum();
     this.leaseClock = new LeaseClock(clock, tickNanos);
     this.distances = new PeerDistances(config, tick, listener::changed);
@@ -134,7 +139,7 @@ public final class RunningNode implements Node {
                 pending,
                 applied,
                 applying::wake,
-                inbox::wake,
+                threads::wake,
                 inbox::put,
                 new ReplyWatch(external.replyTimeout().dividedBy(tick), external::discardState))
             : null;
@@ -165,7 +170,6 @@ public final class RunningNode implements Node {
     this.status = takeStatus();
     this.notices = new StatusNotices(listener, counters);
     notices.noticeDamage(config.id(), Damage.NONE, status.damage());
-    this.thread = Thread.ofPlatform().name("raft-" + config.id()).daemon().unstarted(this::run);
   }
 
   private static ExecutorService background(String name) {
@@ -209,9 +213,9 @@ public final class RunningNode implements Node {
     }
     listener.membersChanged(node.status.members());
     listener.begins(config.incarnation());
-    listener.starts(node.loop, tick, node.inbox::wake);
+    listener.starts(node.loop, tick, node.threads::wake);
     node.syncThread.start();
-    node.thread.start();
+    node.threads.start();
     if (node.asyncApplier != null) {
       node.applying.start(node.asyncApplier::step);
     }
@@ -403,7 +407,7 @@ public final class RunningNode implements Node {
     stop("stopped");
     snapshots.close();
     try {
-      thread.join();
+      threads.join();
       applying.stop();
       if (machine instanceof ExternalMachine external) {
         external.close();
@@ -419,44 +423,54 @@ public final class RunningNode implements Node {
     storage.close();
   }
 
-  private void run() {
-    try {
-      Ticks ticks = new Ticks(tickNanos, clock.nanos());
-      boolean more = false;
-      List<Input> arrived = new ArrayList<>();
-      List<Input> inputs = new ArrayList<>();
-      while (halted.get() == null) {
-        int spare = loop.raft().ticksToSpare();
-        more |= inbox.drainTo(arrived, TURN_LIMIT, more ? 0 : waitNanos(ticks, spare));
+  private final class Turns implements TurnThreads.Turns {
+    private final List<Input> arrived = new ArrayList<>();
+    private final List<Input> inputs = new ArrayList<>();
+
+    /// Null before the first turn: the time that the start takes does not count.
+    private @Nullable Ticks ticks;
+
+    private boolean hasMore;
+
+    /// A turn may have to wait for a slow disk, and the node must answer clients meanwhile.
+    @Override
+    public boolean isNextShort() {
+      return inbox.bytes() <= SHORT_TURN_BYTES_MAX && !syncThread.isSlow();
+    }
+
+    @Override
+    public long take(boolean isForced) {
+      try {
+        ticks = ticks == null ? new Ticks(tickNanos, clock.nanos()) : ticks;
+        boolean hasInputLeft = inbox.drainTo(arrived, TURN_LIMIT);
         long now = clock.nanos();
         distances.merge(transport.roundTrips(), now, inputs);
-        ticks.merge(arrived, spare, now, inputs);
-        if (!inputs.isEmpty() || more) {
+        ticks.merge(arrived, loop.raft().ticksToSpare(), now, inputs);
+        if (!inputs.isEmpty() || hasMore || isForced) {
           inputs.addFirst(leaseClock.at(now));
-          listener.arrived(arrived);
-          more = loop.turn(inputs);
-          listener.turned();
-          inputs.clear();
-          arrived.clear();
-          NodeStatus before = status;
-          NodeStatus after = takeStatus();
-          catchUp.turned(after.term(), after.leader());
-          status = after;
-          notices.notice(before, status);
+          turn();
         }
+        long wait = hasMore || hasInputLeft ? 0 : ticks.nanosTo(loop.raft().ticksToSpare(), now);
+        // The clock of the node may differ from that of the system.
+        return System.nanoTime() + clock.systemNanos(now + wait) - clock.systemNanos(clock.nanos());
+      } catch (RuntimeException | Error e) {
+        halt(e);
+        return System.nanoTime();
       }
-    } catch (InterruptedException e) {
-      halt(e); // This thread is never interrupted.
-    } catch (RuntimeException | Error e) {
-      halt(e);
     }
-  }
 
-  /// The time to wait by the system's clock, which may differ from the node's.
-  private long waitNanos(Ticks ticks, int spare) {
-    long now = clock.nanos();
-    long due = now + ticks.nanosTo(spare, now);
-    return clock.systemNanos(due) - clock.systemNanos(now);
+    private void turn() {
+      listener.arrived(arrived);
+      hasMore = loop.turn(inputs);
+      listener.turned();
+      inputs.clear();
+      arrived.clear();
+      NodeStatus before = status;
+      NodeStatus after = takeStatus();
+      catchUp.turned(after.term(), after.leader());
+      status = after;
+      notices.notice(before, after);
+    }
   }
 
   private void halt(Throwable cause) {
@@ -466,12 +480,12 @@ public final class RunningNode implements Node {
     }
   }
 
-  /// Stops the turns. It interrupts no thread: that would close files during a write.
+  /// Stops the turns.
   ///
   /// @return whether this was the first reason to stop
   private boolean stop(String reason) {
     boolean first = halted.compareAndSet(null, reason);
-    inbox.close();
+    threads.stop();
     return first;
   }
 

@@ -1,6 +1,7 @@
 package io.raftctl.raft;
 
 import java.util.Arrays;
+import java.util.List;
 
 /// One entry of the replicated log.
 ///
@@ -55,6 +56,15 @@ public record Entry(EntryId id, Kind kind, byte[] data) {
   /// The data and the overhead, in bytes.
   public long size() {
     return data.length + (long) OVERHEAD_BYTES;
+  }
+
+  /// The sum of the sizes of these entries.
+  public static long size(List<Entry> entries) {
+    long bytes = 0;
+    for (Entry entry : entries) {
+      bytes += entry.size();
+    }
+    return bytes;
   }
 
   @Override

@@ -79,6 +79,7 @@ public final class Raft {
   public Effects step(List<Input> inputs) {
     state.turn++;
     repair.beginTurn();
+    state.log.release(firstNeeded());
     for (Input input : inputs) {
       switch (input) {
         case Input.Clock clock -> state.clock = clock.milliTicks();
@@ -111,6 +112,17 @@ public final class Raft {
       case Role.PreCandidate _, Role.Candidate _ -> {}
     }
     return endTurn();
+  }
+
+  /// The first entry that is still to be applied, or that a peer may lack.
+  private long firstNeeded() {
+    long done = state.handedOut;
+    if (state.role instanceof Role.Leader leader) {
+      for (Progress progress : leader.peers.values()) {
+        done = Math.min(done, progress.matchIndex());
+      }
+    }
+    return done + 1;
   }
 
   private void tick() {

@@ -96,8 +96,7 @@ final class Replication {
     state.out.sendNow(
         new Message.AppendEntries(
             state.id(), peer, state.term, previous, entries, state.commitIndex));
-    long bytes = entries.stream().mapToLong(Entry::size).sum();
-    progress.sent(entries.getLast().index(), bytes);
+    progress.sent(entries.getLast().index(), Entry.size(entries));
   }
 
   /// Accepts the leader's entries if they continue this log; otherwise says where the logs may

@@ -7,6 +7,8 @@ import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// Adds each message of the node to the node's events before it is sent.
 record ReportingTransport(Transport network, NodeFeed feed) implements Transport {
@@ -17,8 +19,8 @@ record ReportingTransport(Transport network, NodeFeed feed) implements Transport
   }
 
   @Override
-  public void afterArrivals(Runnable task) {
-    network.afterArrivals(task);
+  public @Nullable Executor socketThread() {
+    return network.socketThread();
   }
 
   @Override

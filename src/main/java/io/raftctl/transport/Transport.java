@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// The interface to the network: sends messages to peers.
 ///
@@ -15,10 +17,10 @@ import java.util.SortedMap;
 public interface Transport {
   void send(List<Message> messages);
 
-  /// Runs a short task once the calling thread has passed on all requests and messages that arrived
-  /// together. On a thread that reads no sockets, the task runs at once.
-  default void afterArrivals(Runnable task) {
-    task.run();
+  /// The thread that serves the sockets, or null if there is none. It runs a task after it has
+  /// passed on all requests and messages that arrived together.
+  default @Nullable Executor socketThread() {
+    return null;
   }
 
   /// The known round trip times by peer. The map is immutable: a change creates a new one.

@@ -8,10 +8,8 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /// The inputs that wait for the next turn, and those that are refused.
@@ -19,7 +17,7 @@ final class InboxTest {
   private static final NodeId PEER = new NodeId("2");
   private static final NodeId SELF = new NodeId("1");
 
-  private final Inbox inbox = new Inbox(10_000, Runnable::run);
+  private final Inbox inbox = new Inbox(10_000, () -> {});
 
   private static Input received(Message message) {
     return new Input.Received(message, 7, FormatVersion.NEWEST);
@@ -47,9 +45,9 @@ final class InboxTest {
         received(new Message.TimeoutNow(PEER, SELF, 1)));
   }
 
-  private List<Input> drain(int limit) throws InterruptedException {
+  private List<Input> drain(int limit) {
     List<Input> drained = new ArrayList<>();
-    inbox.drainTo(drained, limit, 0);
+    inbox.drainTo(drained, limit);
     return drained;
   }
 
@@ -67,26 +65,7 @@ final class InboxTest {
   }
 
   @Test
-  void commandsThatArriveTogetherWakeTheLoopOnce() throws Exception {
-    List<Runnable> wakeUps = new ArrayList<>();
-    Inbox later = new Inbox(10_000, wakeUps::add);
-    List<Input> turn = new ArrayList<>();
-    FutureTask<Boolean> wait = new FutureTask<>(() -> later.drainTo(turn, 10, Long.MAX_VALUE));
-    Thread loop = Thread.ofPlatform().daemon().start(wait);
-    Await.until("the loop waits", () -> loop.getState() == Thread.State.TIMED_WAITING);
-
-    for (long ticket = 1; ticket <= 3; ticket++) {
-      assertThat(later.offer(new Input.Propose(ticket, new byte[0]))).isTrue();
-    }
-    assertThat(wakeUps).hasSize(1);
-    wakeUps.getFirst().run();
-
-    assertThat(wait.get()).isFalse();
-    assertThat(turn).hasSize(3);
-  }
-
-  @Test
-  void fullInboxRefusesInput() throws InterruptedException {
+  void fullInboxRefusesInput() {
     fillUp();
     assertThat(inbox.offer(new Input.Propose(1, new byte[0]))).isFalse();
     assertThat(drain(1)).hasSize(1);
@@ -94,14 +73,14 @@ final class InboxTest {
   }
 
   @Test
-  void emptyInboxAcceptsInputOfAnySize() throws InterruptedException {
+  void emptyInboxAcceptsInputOfAnySize() {
     assertThat(inbox.offer(entries(100_000))).isTrue();
     assertThat(inbox.offer(entries(1))).isFalse();
     assertThat(drain(10)).hasSize(1);
   }
 
   @Test
-  void heartbeatsAndVotesHaveTheirOwnQueue() throws InterruptedException {
+  void heartbeatsAndVotesHaveTheirOwnQueue() {
     final int entries = fillUp();
     for (Input each : urgent()) {
       assertThat(inbox.offer(each)).as("%s", each).isTrue();
@@ -110,7 +89,7 @@ final class InboxTest {
   }
 
   @Test
-  void heartbeatsPrecedeEntries() throws InterruptedException {
+  void heartbeatsPrecedeEntries() {
     fillUp();
     inbox.put(new Input.Synced(3));
     urgent().forEach(inbox::offer);
@@ -118,7 +97,7 @@ final class InboxTest {
   }
 
   @Test
-  void urgentQueueHasItsOwnLimit() throws InterruptedException {
+  void urgentQueueHasItsOwnLimit() {
     int heartbeats = fillUp(heartbeat(1));
     assertThat(heartbeats).isBetween(500, 4000); // One turn can process all of them.
     assertThat(fillUp(entries(1000))).isBetween(8, 10);
@@ -128,7 +107,7 @@ final class InboxTest {
   }
 
   @Test
-  void inputsOfTheNodeItselfAreAlwaysAccepted() throws InterruptedException {
+  void inputsOfTheNodeItselfAreAlwaysAccepted() {
     fillUp();
     inbox.put(new Input.Synced(1));
     inbox.put(new Input.Synced(2));
@@ -136,7 +115,7 @@ final class InboxTest {
   }
 
   @Test
-  void inputsOfTheNodeItselfDoNotChangeTheLimit() throws InterruptedException {
+  void inputsOfTheNodeItselfDoNotChangeTheLimit() {
     int room = fillUp(entries(1000));
     drain(1000);
     for (int i = 0; i < 100; i++) {
@@ -147,11 +126,12 @@ final class InboxTest {
   }
 
   @Test
-  void wakeIsReportedOnce() throws InterruptedException {
-    inbox.wake();
-    List<Input> none = new ArrayList<>();
-    assertThat(inbox.drainTo(none, 1, Long.MAX_VALUE)).isTrue();
-    assertThat(inbox.drainTo(none, 1, 0)).isFalse();
-    assertThat(none).isEmpty();
+  void drainingReportsWhetherInputsAreLeft() {
+    inbox.put(new Input.Synced(1));
+    assertThat(inbox.offer(heartbeat(1))).isTrue();
+    List<Input> turn = new ArrayList<>();
+    assertThat(inbox.drainTo(turn, 1)).isTrue();
+    assertThat(inbox.drainTo(turn, 1)).isFalse();
+    assertThat(turn).hasSize(2);
   }
 }

@@ -45,6 +45,17 @@ class SyncThreadTest {
     assertThat(synced).containsExactly(1L);
   }
 
+  @Test
+  void syncThatHangsCountsAsSlowAlsoAfterItsEnd() {
+    thread.start();
+    assertThat(thread.isSlow()).isFalse();
+    thread.request(1);
+    Await.until("the sync counts as slow", thread::isSlow);
+    store.ends.release();
+    Await.until("the turn is reported", () -> !synced.isEmpty());
+    assertThat(thread.isSlow()).isTrue();
+  }
+
   /// A sync may miss writes during it, so these wait for the next one.
   @Test
   void turnsDuringASyncShareTheNextOne() {

@@ -137,6 +137,17 @@ class RaftLogTest {
     assertThat(log.cacheBytes()).isEqualTo(2 * (900 + Entry.OVERHEAD_BYTES));
   }
 
+  @Test
+  void entriesStayInTheCacheOnlyWhileTheyAreNeeded() {
+    RaftLog log = logOf("", 16 << 20);
+    for (int index = 1; index <= 4; index++) {
+      log.append(new Entry(new EntryId(1, index), Entry.Kind.COMMAND, new byte[1 << 20]));
+    }
+    log.release(3);
+    assertThat(log.cacheBytes() >> 20).isEqualTo(2);
+    assertThat(log.read(3, 4, Long.MAX_VALUE)).hasSize(2);
+  }
+
   private static RaftLog logOf(String terms, long cacheBytesMax) {
     return new RaftLog(new MemoryDisk(HardState.INITIAL, log(terms)), cacheBytesMax);
   }

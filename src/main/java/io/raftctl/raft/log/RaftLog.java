@@ -19,6 +19,10 @@ public final class RaftLog {
   /// Stands in the cache for entries that have left it, so that their memory is free at once.
   private static final Entry EVICTED = new Entry(new EntryId(0, 0), Entry.Kind.NO_OP, new byte[0]);
 
+  /// The cache keeps this many bytes even if they are not needed any more. A new leader then has
+  /// the entries that its peers usually lack.
+  private static final long SPARE_BYTES = 256 << 10;
+
   private final EntrySource source;
   private final TermRuns terms;
   private final long cacheBytesMax;
@@ -279,12 +283,18 @@ public final class RaftLog {
     boolean any = !repaired.isEmpty();
     damaged.keySet().removeAll(repaired.keySet());
     repaired.clear();
-    evict();
+    evict(cacheBytesMax, Long.MAX_VALUE);
     return any;
   }
 
-  private void evict() {
-    while (cacheBytes > cacheBytesMax && cache.size() > cacheHead) {
+  /// Removes the entries before `needed` from the cache, at the beginning of a turn. Entries that
+  /// stay in memory for seconds would cost the garbage collector a copy each.
+  public void release(long needed) {
+    evict(SPARE_BYTES, needed);
+  }
+
+  private void evict(long bytesMax, long needed) {
+    while (cacheBytes > bytesMax && cacheFirst < needed && cache.size() > cacheHead) {
       cacheBytes -= cache.set(cacheHead, EVICTED).size();
       cacheHead++;
       cacheFirst++;

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -223,12 +224,8 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   }
 
   @Override
-  public void afterArrivals(Runnable task) {
-    if (io.isCurrent()) {
-      io.execute(task);
-    } else {
-      task.run();
-    }
+  public Executor socketThread() {
+    return io::execute;
   }
 
   @Override

@@ -49,11 +49,6 @@ public final class IoThread implements AutoCloseable {
     return group;
   }
 
-  /// Whether the caller runs on this thread.
-  public boolean isCurrent() {
-    return group.next().inEventLoop();
-  }
-
   /// Runs the task on the thread, soon; not at all once the thread is closed.
   public void execute(Runnable task) {
     try {

@@ -64,16 +64,12 @@ final class MessageCodec {
       bytes += part.chunk().data().length;
     }
     if (message instanceof Message.AppendEntries append) {
-      bytes += sizeOf(append.entries());
+      bytes += Entry.size(append.entries());
     }
     if (message instanceof Message.EntriesReply reply) {
-      bytes += sizeOf(reply.entries());
+      bytes += Entry.size(reply.entries());
     }
     return bytes;
-  }
-
-  private static long sizeOf(List<Entry> entries) {
-    return entries.stream().mapToLong(Entry::size).sum();
   }
 
   static PeerMessage encode(Message message) {
