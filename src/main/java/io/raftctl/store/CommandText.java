@@ -1,7 +1,9 @@
 package io.raftctl.store;
 
 import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Request;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// may contain blanks; within it `\"`, `\\`, `\n`, `\r` and `\t` are escapes. Any other word is
 /// taken literally, so `C:\dir` and `it's` need no quotes.
 public final class CommandText {
+  private static final byte[] PUT = {'p', 'u', 't', ' '};
+
   private final String text;
   private int position;
 
@@ -83,6 +87,31 @@ public final class CommandText {
   /// @throws IllegalArgumentException if a quoted word contains an unknown escape
   public static String unquote(String written) {
     return new CommandText(written).rest();
+  }
+
+  /// Reads the usual put without making text of it: `put`, a key and a value in ASCII, with one
+  /// blank between them and no quote at their starts. Returns null for any other command.
+  static Request.@Nullable Put plainPut(byte[] command) {
+    if (command.length < PUT.length || !Arrays.equals(command, 0, PUT.length, PUT, 0, PUT.length)) {
+      return null;
+    }
+    int blank = PUT.length;
+    while (blank < command.length && command[blank] > ' ') {
+      blank++;
+    }
+    int value = blank + 1;
+    if (blank == PUT.length || value >= command.length || command[blank] != ' ') {
+      return null;
+    }
+    int bits = 0;
+    for (int at = value; at < command.length; at++) {
+      bits |= command[at];
+    }
+    return bits < 0 || command[PUT.length] == '"' || command[value] == '"' || command[value] <= ' '
+        ? null
+        : Request.Put.of(
+            Bytes.wrap(Arrays.copyOfRange(command, PUT.length, blank)),
+            Bytes.wrap(Arrays.copyOfRange(command, value, command.length)));
   }
 
   boolean atEnd() {

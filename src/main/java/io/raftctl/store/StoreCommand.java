@@ -28,6 +28,10 @@ sealed interface StoreCommand {
 
   /// Never throws: invalid bytes give [NotUnderstood].
   static StoreCommand parse(byte[] command) {
+    Request.Put put = CommandText.plainPut(command);
+    if (put != null) {
+      return new Operation(put);
+    }
     // Decodes strictly: two different commands must not be read as the same.
     String text = Bytes.wrap(command).exactText();
     try {

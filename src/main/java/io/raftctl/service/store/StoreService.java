@@ -264,10 +264,11 @@ public final class StoreService implements AutoCloseable {
     }
   }
 
-  /// The reply to a request for one key is made in constant time.
+  /// The reply to a request for the newest value of one key is made in constant time.
   private Executor executorFor(Request request) {
     return switch (request) {
-      case Request.Range range -> range.keys().isSingleKey() ? briefly : atLength;
+      case Request.Range range ->
+          range.keys().isSingleKey() && range.revision() <= 0 ? briefly : atLength;
       case Request.DeleteRange _, Request.Txn _ -> atLength;
       default -> briefly;
     };

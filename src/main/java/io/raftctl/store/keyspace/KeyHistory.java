@@ -3,13 +3,14 @@ package io.raftctl.store.keyspace;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.pcollections.TreePMap;
 
 /// The events since the compacted revision, in chunks. It is immutable.
 ///
-/// Each chunk begins with all keys at its first revision. The trees of neighbouring chunks share
-/// most of their nodes, so a read at an old revision is cheap: it repeats the events of one chunk
-/// at most.
+/// A read at an old revision begins with the keys of the next checkpoint, or with the newest keys,
+/// and undoes the events in between. Checkpoints are rare, because each one keeps the nodes of the
+/// tree that have changed since the previous one. So an event costs little more than its old value.
 ///
 /// A chunk begins where the previous one ends, except after a restore: the revisions that it has
 /// skipped are a gap between two chunks.
@@ -17,16 +18,27 @@ import org.pcollections.TreePMap;
 /// The history is short until the first [Request] is applied. So a cluster that gets only text
 /// commands needs little memory and has small snapshots.
 ///
-/// @param full all chunks but the last, by the revision that their keys have
+/// @param full all chunks but the last, by the revision at which they begin
 /// @param open the last chunk, which takes the next events
+/// @param checkpoints all keys at some revisions. Nodes may have different ones
+/// @param recentEvents the number of events since the last checkpoint
 /// @param bytes the size of all chunks, see [Chunk#bytes]
 /// @param isLong whether [#LONG_BYTES_MAX] is the limit of that size, instead of [#SHORT_BYTES_MAX]
-record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean isLong) {
+record KeyHistory(
+    TreePMap<Long, Chunk> full,
+    Chunk open,
+    TreePMap<Long, KeyTree> checkpoints,
+    int recentEvents,
+    long bytes,
+    boolean isLong) {
   /// A chunk takes no more events once it has this many, or this size. Together with the limits of
   /// the history, these numbers are part of the replicated state machine.
   private static final int CHUNK_EVENTS = 64;
 
   private static final long CHUNK_BYTES = 128 << 10;
+
+  /// A checkpoint follows after this many events.
+  static final int CHECKPOINT_EVENTS = 8192;
 
   /// Beyond this size, the oldest chunks are dropped, as if a client had compacted them.
   static final long SHORT_BYTES_MAX = 1 << 20;
@@ -40,13 +52,12 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   private static final long EVENT_BYTES = 512;
 
   /// @param start the revision at which the chunk begins
-  /// @param keys all keys at that revision
   /// @param events the events after that revision
   /// @param bytes the estimated memory that is used only for the history: that of the events and
   ///   the previous values
-  record Chunk(long start, KeyTree keys, EventList events, long bytes) {
-    static Chunk startingAt(long start, KeyTree keys) {
-      return new Chunk(start, keys, EventList.EMPTY, 0);
+  record Chunk(long start, EventList events, long bytes) {
+    static Chunk startingAt(long start) {
+      return new Chunk(start, EventList.EMPTY, 0);
     }
 
     /// The last revision whose keys the chunk has.
@@ -59,7 +70,7 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
     }
 
     Chunk with(List<KeyChange> more) {
-      return new Chunk(start, keys, events.with(more), bytes + bytes(more));
+      return new Chunk(start, events.with(more), bytes + bytes(more));
     }
 
     private static long bytes(List<KeyChange> events) {
@@ -84,18 +95,6 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
       }
       return low;
     }
-
-    /// A tree in which the keys of this range are as they were at a revision.
-    KeyTree at(long revision, KeyRange range) {
-      KeyTree then = keys;
-      for (KeyChange event : events.subList(0, after(revision))) {
-        KeyValue pair = event.pair();
-        if (range.contains(pair.key())) {
-          then = then.with(pair);
-        }
-      }
-      return then;
-    }
   }
 
   /// The estimated memory that an event needs in the history.
@@ -104,19 +103,28 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
     return EVENT_BYTES + (old == null ? 0 : old.length());
   }
 
-  /// A history without events, which begins with these keys.
-  static KeyHistory startingAt(long revision, KeyTree keys) {
-    return of(List.of(Chunk.startingAt(revision, keys)), false);
+  /// A history without events, which begins at this revision.
+  static KeyHistory startingAt(long revision) {
+    return new KeyHistory(
+        TreePMap.empty(), Chunk.startingAt(revision), TreePMap.empty(), 0, 0, false);
   }
 
-  /// @param chunks at least one, the oldest first
-  static KeyHistory of(List<Chunk> chunks, boolean isLong) {
-    TreePMap<Long, Chunk> full = TreePMap.empty();
-    for (Chunk chunk : chunks.subList(0, chunks.size() - 1)) {
-      full = full.plus(chunk.start(), chunk);
-    }
-    long bytes = chunks.stream().mapToLong(Chunk::bytes).sum();
-    return new KeyHistory(full, chunks.getLast(), bytes, isLong);
+  /// @param follows whether the chunk follows the open one, instead of replacing it
+  KeyHistory withOpen(Chunk next, boolean follows) {
+    return new KeyHistory(
+        follows ? full.plus(open.start(), open) : full,
+        next,
+        checkpoints,
+        recentEvents,
+        bytes + next.bytes() - (follows ? 0 : open.bytes()),
+        isLong);
+  }
+
+  /// Counts new events, and adds a checkpoint before them if one is due.
+  KeyHistory counting(long last, KeyTree before, int events) {
+    return recentEvents + events > CHECKPOINT_EVENTS
+        ? new KeyHistory(full, open, checkpoints.plus(last, before), events, bytes, isLong)
+        : new KeyHistory(full, open, checkpoints, recentEvents + events, bytes, isLong);
   }
 
   /// All chunks, the oldest first.
@@ -128,13 +136,12 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
 
   /// The same history, which may become long.
   KeyHistory asLong() {
-    return isLong ? this : new KeyHistory(full, open, bytes, true);
+    return isLong ? this : new KeyHistory(full, open, checkpoints, recentEvents, bytes, true);
   }
 
   /// The same history, followed by a gap up to a later revision with the same keys.
-  KeyHistory skippedTo(long revision, KeyTree keys) {
-    return new KeyHistory(
-        full.plus(open.start(), open), Chunk.startingAt(revision, keys), bytes, isLong);
+  KeyHistory skippedTo(long revision) {
+    return withOpen(Chunk.startingAt(revision), true);
   }
 
   boolean hasGaps() {
@@ -181,14 +188,8 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   /// @param before all keys before these events, at the revision `last`
   KeyHistory with(long last, KeyTree before, List<KeyChange> events) {
     boolean begins = open.isFull();
-    Chunk old = begins ? Chunk.startingAt(last, before) : open;
-    Chunk longer = old.with(events);
-    return new KeyHistory(
-            begins ? full.plus(open.start(), open) : full,
-            longer,
-            bytes + longer.bytes() - old.bytes(),
-            isLong)
-        .bounded();
+    Chunk longer = (begins ? Chunk.startingAt(last) : open).with(events);
+    return withOpen(longer, begins).counting(last, before, events.size()).bounded();
   }
 
   private KeyHistory bounded() {
@@ -196,9 +197,16 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
     KeyHistory left = this;
     while (left.bytes > max && !left.full.isEmpty()) {
       long dropped = left.full.firstEntry().getValue().bytes();
-      left = new KeyHistory(left.full.minusFirstEntry(), open, left.bytes - dropped, isLong);
+      left = keeping(left.full.minusFirstEntry(), open, left.bytes - dropped);
     }
     return left;
+  }
+
+  /// The history with only these chunks.
+  private KeyHistory keeping(TreePMap<Long, Chunk> older, Chunk last, long size) {
+    TreePMap<Long, KeyTree> needed =
+        checkpoints.tailMap(older.isEmpty() ? last.start() : older.firstKey());
+    return new KeyHistory(older, last, needed, recentEvents, size, isLong);
   }
 
   /// The last chunk that begins at a revision or before it.
@@ -207,8 +215,25 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
   }
 
   /// The keys of a range at a revision that is not older than [#first].
-  Collection<KeyValue> at(long revision, KeyRange range) {
-    return chunkOf(revision).at(revision, range).in(range);
+  ///
+  /// @param newest all keys after the last event
+  Collection<KeyValue> at(long revision, KeyRange range, KeyTree newest) {
+    Map.Entry<Long, KeyTree> checkpoint = checkpoints.ceilingEntry(revision);
+    KeyTree keys = checkpoint == null ? newest : checkpoint.getValue();
+    long later = checkpoint == null ? open.end() : checkpoint.getKey();
+    while (later > revision) {
+      Chunk chunk = chunkOf(later - 1);
+      for (KeyChange event :
+          chunk.events().subList(chunk.after(revision), chunk.after(later)).reversed()) {
+        KeyValue old = event.previous();
+        // If the old value is too new, an earlier event of the key has the right one.
+        if ((old == null || old.modRevision() <= revision) && range.contains(event.pair().key())) {
+          keys = keys.with(old == null ? KeyValue.deleted(event.pair().key(), revision) : old);
+        }
+      }
+      later = chunk.start();
+    }
+    return keys.in(range);
   }
 
   /// Drops everything before a revision. This frees the memory of values that only older revisions
@@ -217,19 +242,18 @@ record KeyHistory(TreePMap<Long, Chunk> full, Chunk open, long bytes, boolean is
     Chunk old = chunkOf(revision);
     List<KeyChange> later =
         List.copyOf(old.events().subList(old.after(revision), old.events().size()));
-    Chunk rest = Chunk.startingAt(revision, old.at(revision, KeyRange.ALL)).with(later);
+    Chunk rest = Chunk.startingAt(revision).with(later);
     if (revision >= open.start()) {
-      return new KeyHistory(TreePMap.empty(), rest, rest.bytes(), isLong);
+      return keeping(TreePMap.empty(), rest, rest.bytes());
     }
     TreePMap<Long, Chunk> left = full.tailMap(old.start(), false).plus(revision, rest);
-    long size = open.bytes() + left.values().stream().mapToLong(Chunk::bytes).sum();
-    return new KeyHistory(left, open, size, isLong);
+    return keeping(left, open, open.bytes() + left.values().stream().mapToLong(Chunk::bytes).sum());
   }
 
   /// The events from a revision after [#first] on, up to the end of a chunk; empty if there are
   /// none.
   List<KeyChange> from(long revision) {
-    // The keys of a chunk include the events of its first revision.
+    // The events of a chunk follow the revision at which it begins.
     Chunk chunk = chunkOf(revision - 1);
     return chunk.events().subList(chunk.after(revision - 1), chunk.events().size());
   }

@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// The sorted keys of one node of a [KeyTree]. It is immutable.
@@ -11,7 +14,10 @@ final class KeyIndex {
   /// Limits the memory of the index if keys are very long.
   private static final int PREFIX_BYTES_MAX = 256;
 
-  private final Bytes[] keys;
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  private final byte[][] keys;
   private final long[] heads;
 
   /// All keys begin with these bytes.
@@ -20,7 +26,7 @@ final class KeyIndex {
   /// The length of `prefix`, so that a search need not read that array.
   private final int prefixLength;
 
-  private KeyIndex(Bytes[] keys, long[] heads, byte[] prefix) {
+  private KeyIndex(byte[][] keys, long[] heads, byte[] prefix) {
     this.keys = keys;
     this.heads = heads;
     this.prefix = prefix;
@@ -28,16 +34,16 @@ final class KeyIndex {
   }
 
   /// @param keys ascending and different; the caller must not change the array any more
-  static KeyIndex of(Bytes[] keys) {
+  static KeyIndex of(byte[][] keys) {
     byte[] prefix = {};
     if (keys.length > 1) {
-      byte[] first = keys[0].shared();
-      int length = Arrays.mismatch(first, keys[keys.length - 1].shared());
+      byte[] first = keys[0];
+      int length = Arrays.mismatch(first, keys[keys.length - 1]);
       prefix = Arrays.copyOf(first, Math.min(length, PREFIX_BYTES_MAX));
     }
     long[] heads = new long[keys.length];
     for (int at = 0; at < keys.length; at++) {
-      heads[at] = head(keys[at].shared(), prefix.length);
+      heads[at] = head(keys[at], prefix.length);
     }
     return new KeyIndex(keys, heads, prefix);
   }
@@ -45,6 +51,9 @@ final class KeyIndex {
   /// Eight bytes as a number, with zeros after the end of the key. So a lower head belongs to a
   /// lower key.
   private static long head(byte[] key, int from) {
+    if (from + Long.BYTES <= key.length) {
+      return (long) LONGS.get(key, from);
+    }
     long head = 0;
     for (int at = from; at < from + Long.BYTES; at++) {
       head = head << 8 | (at < key.length ? key[at] & 0xff : 0);
@@ -52,7 +61,7 @@ final class KeyIndex {
     return head;
   }
 
-  Bytes key(int at) {
+  byte[] key(int at) {
     return keys[at];
   }
 
@@ -65,7 +74,7 @@ final class KeyIndex {
       int middle = (low + high) >>> 1;
       int order =
           heads[middle] == head
-              ? keys[middle].compareTo(key)
+              ? Arrays.compareUnsigned(keys[middle], key.shared())
               : Long.compareUnsigned(heads[middle], head);
       if (order == 0) {
         return middle;
@@ -86,9 +95,9 @@ final class KeyIndex {
 
   /// The index with one more key, which belongs at this position.
   KeyIndex with(int at, Bytes key) {
-    Bytes[] more = Arrays.copyOf(keys, keys.length + 1);
+    byte[][] more = Arrays.copyOf(keys, keys.length + 1);
     System.arraycopy(keys, at, more, at + 1, keys.length - at);
-    more[at] = key;
+    more[at] = key.shared();
     if (compareWithPrefix(key) != 0) {
       return of(more);
     }
@@ -99,7 +108,7 @@ final class KeyIndex {
   }
 
   KeyIndex without(int at) {
-    Bytes[] fewer = Arrays.copyOf(keys, keys.length - 1);
+    byte[][] fewer = Arrays.copyOf(keys, keys.length - 1);
     long[] fewerHeads = Arrays.copyOf(heads, fewer.length);
     System.arraycopy(keys, at + 1, fewer, at, fewer.length - at);
     System.arraycopy(heads, at + 1, fewerHeads, at, fewer.length - at);

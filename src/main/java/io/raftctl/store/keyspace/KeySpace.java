@@ -39,7 +39,7 @@ public final class KeySpace implements StateMachine.State {
           KeyTree.EMPTY,
           TreePMap.empty(),
           0,
-          KeyHistory.startingAt(0, KeyTree.EMPTY),
+          KeyHistory.startingAt(0),
           UnrecordedWrite.NONE);
 
   private final long revision;
@@ -79,8 +79,7 @@ public final class KeySpace implements StateMachine.State {
       return this;
     }
     long oldest = pairs.size() == 0 ? NOT_COMPACTED : 2;
-    return new KeySpace(
-        1, oldest, pairs, leases, length, KeyHistory.startingAt(1, pairs), unrecorded);
+    return new KeySpace(1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded);
   }
 
   /// The same keys at a much later revision. The revisions in between count as compacted, and the
@@ -91,7 +90,7 @@ public final class KeySpace implements StateMachine.State {
     assert hasRevisions() : "revisions begin before they are raised";
     long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
     return new KeySpace(
-        next, compacted, pairs, leases, length, history.skippedTo(next, pairs), unrecorded);
+        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded);
   }
 
   /// The same keys, with the whole time for each lease. A restore may have lost renewals.
@@ -258,7 +257,15 @@ public final class KeySpace implements StateMachine.State {
   }
 
   private long keysOf(List<Request.Operation> operations) {
-    return operations.stream().mapToLong(this::keysOf).sum();
+    return operations.stream().mapToLong(it -> keysOf(it) + undone(it)).sum();
+  }
+
+  /// The work for a read at an old revision, counted in keys. Most events are only looked at.
+  private long undone(Request.Operation operation) {
+    return operation instanceof Request.Range range && range.revision() > 0
+        ? Math.clamp(revision - range.revision(), 0, KeyHistory.CHECKPOINT_EVENTS)
+            / (range.keys().isSingleKey() ? 32 : 1)
+        : 0;
   }
 
   /// Answers a request that only reads.
@@ -275,7 +282,7 @@ public final class KeySpace implements StateMachine.State {
       return pairs.in(range);
     }
     requireReadable(wanted);
-    return wanted == revision ? pairs.in(range) : history.at(wanted, range);
+    return wanted == revision ? pairs.in(range) : history.at(wanted, range, pairs);
   }
 
   void requireReadable(long wanted) throws StoreException {
@@ -313,7 +320,7 @@ public final class KeySpace implements StateMachine.State {
       throw new StoreException(Code.FUTURE_REVISION);
     }
     if (dropsLastWrite) {
-      KeyHistory none = KeyHistory.startingAt(revision, pairs);
+      KeyHistory none = KeyHistory.startingAt(revision);
       return new KeySpace(revision, at, pairs, leases, length, none, unrecorded);
     }
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
@@ -346,7 +353,7 @@ public final class KeySpace implements StateMachine.State {
   KeySpace nextWithoutHistory(
       KeyTree now, TreePMap<Long, Lease> held, long growth, Bytes first, Bytes last) {
     long next = revision + 1;
-    KeyHistory none = KeyHistory.startingAt(next, now);
+    KeyHistory none = KeyHistory.startingAt(next);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);
     return new KeySpace(next, next, now, held, length + growth, none, write).withLongHistory();
   }

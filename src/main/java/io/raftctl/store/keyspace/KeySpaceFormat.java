@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.pcollections.TreePMap;
 
@@ -70,9 +71,10 @@ public final class KeySpaceFormat {
       out.writeLong(lease.remainingSeconds());
     }
     List<Chunk> chunks = space.history().chunks();
-    KeyTree first = chunks.getFirst().keys();
+    Collection<KeyValue> first =
+        space.history().at(chunks.getFirst().start(), KeyRange.ALL, space.pairs());
     out.writeLong(first.size());
-    for (KeyValue pair : first.in(KeyRange.ALL)) {
+    for (KeyValue pair : first) {
       FieldFormat.write(pair, out);
     }
     out.writeBoolean(space.history().isLong());
@@ -133,20 +135,16 @@ public final class KeySpaceFormat {
       Lease lease = Lease.granted(id, ttlSeconds).withRemaining(in.readLong());
       leases = leases.plus(id, lease);
     }
-    KeyTree pairs = KeyTree.EMPTY;
-    for (long left = in.readLong(); left > 0; left--) {
-      KeyValue pair = FieldFormat.pair(in);
-      require(!pair.isDeletion());
-      pairs = pairs.with(pair);
-    }
+    KeyTree pairs = readKeys(in);
     boolean isLong = in.readBoolean();
-    List<Chunk> chunks = new ArrayList<>();
+    KeyHistory history = KeyHistory.startingAt(0);
     long revision = 0;
     for (long start = in.readLong(); start != END; start = in.readLong()) {
       require(
           revision == 0
               ? start > 0
               : start == revision || (version == WITH_GAPS && start > revision));
+      history = history.withOpen(Chunk.startingAt(start), revision != 0);
       revision = start;
       KeyTree keys = pairs;
       KeyTree before = pairs; // All keys at the previous revision.
@@ -161,9 +159,10 @@ public final class KeySpaceFormat {
         events.add(new KeyChange(pair, before.get(pair.key())));
         pairs = pairs.with(pair);
       }
-      chunks.add(Chunk.startingAt(start, keys).with(events));
+      history =
+          history.withOpen(history.open().with(events), false).counting(start, keys, events.size());
     }
-    require(!chunks.isEmpty());
+    require(revision != 0);
     return new KeySpace(
         revision,
         // The snapshot may name the revision after the newest one, which has the same meaning.
@@ -171,8 +170,19 @@ public final class KeySpaceFormat {
         pairs,
         attached(leases, pairs),
         pairs.in(KeyRange.ALL).stream().mapToLong(KeyValue::length).sum(),
-        KeyHistory.of(chunks, isLong),
+        isLong ? history.asLong() : history,
         UnrecordedWrite.NONE);
+  }
+
+  private static KeyTree readKeys(DataInputStream in) throws IOException {
+    List<KeyValue> sorted = new ArrayList<>();
+    for (long left = in.readLong(); left > 0; left--) {
+      KeyValue pair = FieldFormat.pair(in);
+      require(!pair.isDeletion());
+      require(sorted.isEmpty() || sorted.getLast().key().compareTo(pair.key()) < 0);
+      sorted.add(pair);
+    }
+    return KeyTree.ofSorted(sorted);
   }
 
   /// Reads an event, and returns its key after the change. `pairs` has the keys before the event.

@@ -15,12 +15,15 @@ import org.jspecify.annotations.Nullable;
 /// so a path is short: four nodes for 100,000 keys. A new value of an existing key copies only the
 /// references in these nodes, and shares their [KeyIndex].
 final class KeyTree {
-  static final KeyTree EMPTY = new KeyTree(KeyIndex.of(new Bytes[0]), new Object[0], 0);
+  static final KeyTree EMPTY = new KeyTree(KeyIndex.of(new byte[0][]), new Object[0], 0);
 
   /// A node has this many slots at most, and a quarter of it at least. The root may have fewer.
   static final int SLOTS_MAX = 32;
 
   private static final int SLOTS_MIN = SLOTS_MAX / 4;
+
+  /// A node of a new tree has room for some more keys.
+  private static final int SLOTS_BUILT = SLOTS_MAX * 7 / 8;
 
   /// The first key of each slot.
   private final KeyIndex index;
@@ -38,13 +41,33 @@ final class KeyTree {
   }
 
   private static KeyTree of(Object... slots) {
-    Bytes[] keys = new Bytes[slots.length];
+    byte[][] keys = new byte[slots.length][];
     int size = 0;
     for (int at = 0; at < slots.length; at++) {
-      keys[at] = slots[at] instanceof KeyTree child ? child.first() : ((KeyValue) slots[at]).key();
+      keys[at] =
+          slots[at] instanceof KeyTree child
+              ? child.first()
+              : ((KeyValue) slots[at]).key().shared();
       size += slots[at] instanceof KeyTree child ? child.size : 1;
     }
     return new KeyTree(KeyIndex.of(keys), slots, size);
+  }
+
+  /// Builds a tree in linear time.
+  ///
+  /// @param sorted ascending and different keys
+  static KeyTree ofSorted(List<KeyValue> sorted) {
+    Object[] level = sorted.toArray();
+    while (level.length > SLOTS_MAX) {
+      Object[] parents = new Object[Math.ceilDiv(level.length, SLOTS_BUILT)];
+      for (int at = 0; at < parents.length; at++) {
+        int from = (int) ((long) level.length * at / parents.length);
+        int to = (int) (level.length * (at + 1L) / parents.length);
+        parents[at] = of(Arrays.copyOfRange(level, from, to));
+      }
+      level = parents;
+    }
+    return of(level);
   }
 
   int size() {
@@ -56,7 +79,7 @@ final class KeyTree {
     return size == slots.length;
   }
 
-  private Bytes first() {
+  private byte[] first() {
     return index.key(0);
   }
 
@@ -106,7 +129,7 @@ final class KeyTree {
     }
     Object[] copy = slots.clone();
     copy[at] = now;
-    boolean hasSameFirst = now.size == old.size || now.first().equals(old.first());
+    boolean hasSameFirst = now.size == old.size || Arrays.equals(now.first(), old.first());
     return hasSameFirst ? new KeyTree(index, copy, size + now.size - old.size) : of(copy);
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// The store has one object for each key, so most of them are small: a key that was written once
 /// needs no more memory than two strings.
 public sealed class KeyValue {
-  private final Bytes key;
+  private final byte[] key;
   private final byte[] value;
   private final long modRevision;
 
@@ -22,7 +22,7 @@ public sealed class KeyValue {
 
   /// A key that was created by its last change, without a lease.
   private KeyValue(Bytes key, byte[] value, long modRevision) {
-    this.key = key;
+    this.key = key.shared();
     this.value = value;
     this.modRevision = modRevision;
     this.length = key.length() + value.length;
@@ -81,7 +81,7 @@ public sealed class KeyValue {
     return old == null
         ? of(key, value, revision, revision, 1, lease)
         // Equal keys share their memory.
-        : of(old.key, value, old.createRevision(), revision, old.version() + 1, lease);
+        : of(old.key(), value, old.createRevision(), revision, old.version() + 1, lease);
   }
 
   /// The record of a deletion.
@@ -90,7 +90,7 @@ public sealed class KeyValue {
   }
 
   public Bytes key() {
-    return key;
+    return Bytes.wrap(key);
   }
 
   public Bytes value() {
@@ -136,19 +136,19 @@ public sealed class KeyValue {
     ByteBuffer numbers = ByteBuffer.allocate(5 * Long.BYTES);
     numbers.putLong(createRevision()).putLong(modRevision).putLong(version()).putLong(lease());
     // The length shows where the value begins.
-    hash.update(numbers.putLong(key.length()).flip());
-    hash.update(key.buffer());
+    hash.update(numbers.putLong(key.length).flip());
+    hash.update(key);
     hash.update(value);
   }
 
   public KeyValue withoutValue() {
-    return of(key, Bytes.EMPTY, createRevision(), modRevision, version(), lease());
+    return of(key(), Bytes.EMPTY, createRevision(), modRevision, version(), lease());
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof KeyValue that
-        && key.equals(that.key)
+        && Arrays.equals(key, that.key)
         && Arrays.equals(value, that.value)
         && createRevision() == that.createRevision()
         && modRevision == that.modRevision
@@ -158,12 +158,12 @@ public sealed class KeyValue {
 
   @Override
   public int hashCode() {
-    return Objects.hash(key, modRevision);
+    return Objects.hash(key(), modRevision);
   }
 
   @Override
   public String toString() {
     return "%s=%s (created %d, changed %d, version %d, lease %d)"
-        .formatted(key, value(), createRevision(), modRevision, version(), lease());
+        .formatted(key(), value(), createRevision(), modRevision, version(), lease());
   }
 }

@@ -77,6 +77,47 @@ class KeyHistoryTest {
     assertEventsLeadThrough(copies, space);
   }
 
+  /// The reads begin at checkpoints before and after a restore, a compaction and a snapshot.
+  @Test
+  void oldRevisionsAreRightAcrossCheckpoints() throws Exception {
+    SplittableRandom random = new SplittableRandom(1);
+    KeySpace space = KeySpace.EMPTY.withRevisions();
+    TreeMap<Long, List<KeyValue>> copies = new TreeMap<>();
+    for (int i = 0; i < 4 * KeyHistory.CHECKPOINT_EVENTS; i++) {
+      Bytes key = Bytes.of("k" + random.nextInt(300));
+      boolean deletes = random.nextInt(200) == 0;
+      Request.Operation put = Request.Put.of(key, Bytes.of("v" + i));
+      space = after(space, deletes ? new Request.DeleteRange(KeyRange.prefix(key), false) : put);
+      space = i == 20_000 ? space.raisedTo(100_000) : space;
+      space = i == 25_000 ? after(space, new Request.Compact(9_000)) : space;
+      if (i % 500 == 0) {
+        copies.put(space.revision(), at(space, 0));
+      }
+    }
+    assertThat(space.history().checkpoints()).hasSizeBetween(2, 5);
+    KeyRange some = KeyRange.prefix(Bytes.of("k1"));
+    for (KeySpace keys : List.of(space, read(written(space)))) {
+      for (Map.Entry<Long, List<KeyValue>> copy : copies.tailMap(9_000L).entrySet()) {
+        assertThat(at(keys, copy.getKey())).isEqualTo(copy.getValue());
+        assertThat(keys.range(Request.Range.of(some).at(copy.getKey())).pairs())
+            .isEqualTo(copy.getValue().stream().filter(it -> some.contains(it.key())).toList());
+      }
+    }
+    KeySpace compacted = after(space, new Request.Compact(space.revision()));
+    assertThat(compacted.history().checkpoints()).isEmpty();
+  }
+
+  /// Every node undoes these events between two heartbeats, so servers limit their number.
+  @Test
+  void readAtAnOldRevisionCountsInTheWorkOfATransaction() {
+    KeySpace space = KeySpace.EMPTY.withRevisions();
+    for (int i = 0; i < 1000; i++) {
+      space = space.put(Bytes.of("k"), Bytes.EMPTY);
+    }
+    Request.Txn txn = new Request.Txn(List.of(), List.of(Request.Range.of(ALL).at(1)), List.of());
+    assertThat(space.keysAtOnce(txn)).isEqualTo(1001);
+  }
+
   /// Applies all events to the oldest keys, and compares the keys with the copy of each revision.
   private static void assertEventsLeadThrough(Map<Long, List<KeyValue>> copies, KeySpace space)
       throws StoreException {

@@ -35,7 +35,7 @@ class KeyTreeTest {
     };
   }
 
-  /// The tree grows to three levels, and then loses all its keys.
+  /// The tree grows to three levels, and then loses all its keys. Now and then it is built anew.
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void everyVersionAgreesWithASortedMap(long seed) {
@@ -58,6 +58,9 @@ class KeyTreeTest {
       assertThat(tree.get(key)).isSameAs(model.get(key));
       assertThat(tree.size()).isEqualTo(model.size());
       sizeMax = Math.max(sizeMax, tree.size());
+      if (step % 1000 == 20) {
+        tree = KeyTree.ofSorted(List.copyOf(model.values()));
+      }
       if (step % 100 == 0) {
         KeyRange range = range(random);
         List<KeyValue> expected =
