@@ -24,6 +24,10 @@ import org.pcollections.TreePMap;
 public final class SessionTable {
   private final SessionLimits limits;
 
+  /// The session that was used last; null if there is none. The maps do not contain it, so a series
+  /// of commands of one session changes no map.
+  private @Nullable Session newest;
+
   /// By id. The order does not matter as long as it is the same on all nodes.
   private TreePMap<Long, Session> sessions = TreePMap.empty();
 
@@ -46,16 +50,20 @@ public final class SessionTable {
   ///
   /// @param since [RequestHeader#since()] of the request, or 0 if unknown
   public RequestState requestState(RequestId id, long since) {
-    Session session = sessions.get(id.session());
+    Session session = find(id.session());
     if (session != null) {
       return session.requestState(id.sequence(), since);
     }
     return since < horizon ? new RequestState.Forgotten() : new RequestState.NotYetApplied();
   }
 
+  private @Nullable Session find(long id) {
+    return newest != null && newest.id() == id ? newest : sessions.get(id);
+  }
+
   /// The number of sessions.
   public int size() {
-    return sessions.size();
+    return sessions.size() + (newest == null ? 0 : 1);
   }
 
   /// The size of all sessions, as it is counted against the limits.
@@ -75,7 +83,7 @@ public final class SessionTable {
   @Nullable RequestState admit(LogPosition at, RequestHeader header) {
     RequestId id = header.id();
     RequestState known = requestState(id, header.since());
-    Session session = sessions.get(id.session());
+    Session session = find(id.session());
     // A correct client cannot know an entry that comes after its own.
     boolean runs = known instanceof RequestState.NotYetApplied && header.since() < at.index();
     if (session == null && !runs) {
@@ -115,36 +123,46 @@ public final class SessionTable {
 
   /// Marks the session as the last one used, and opens it if it is unknown.
   private Session use(long id, LogPosition at) {
-    Session known = sessions.get(id);
-    if (known != null) {
-      byUse = byUse.minus(known.lastUsed());
+    Session known = find(id);
+    if (newest == null || newest.id() != id) {
+      if (newest != null) {
+        putAside(newest);
+      }
+      if (known != null) {
+        sessions = sessions.minus(id);
+        byUse = byUse.minus(known.lastUsed());
+      }
+      newest = known;
     }
     Session session =
         known == null ? new Session(id, horizon, at.index()) : known.usedAt(at.index());
-    byUse = byUse.plus(at.index(), id);
     replace(session);
     expire();
     return session;
   }
 
   private void remember(RequestId id, LogPosition at, RequestState requestState) {
-    Session session = Objects.requireNonNull(sessions.get(id.session()), "nothing was admitted");
+    Session session = Objects.requireNonNull(newest, "nothing was admitted");
     assert session.lastUsed() == at.index() : id + " was not admitted at " + at;
     replace(session.with(id.sequence(), requestState).shrunkTo(limits.sessionBytesMax()));
     expire();
   }
 
-  /// Adds the session, or replaces the one with its id.
+  /// Replaces the newest session by its next version.
   private void replace(Session session) {
-    Session before = sessions.get(session.id());
-    bytes += session.bytes() - (before == null ? 0 : before.bytes());
+    bytes += session.bytes() - (newest == null ? 0 : newest.bytes());
+    newest = session;
+  }
+
+  private void putAside(Session session) {
     sessions = sessions.plus(session.id(), session);
+    byUse = byUse.plus(session.lastUsed(), session.id());
   }
 
   /// Forgets the least recently used sessions until the others are within the limits. The most
   /// recently used session always stays, because it is within the limits by itself.
   private void expire() {
-    while (sessions.size() > limits.sessionsMax() || bytes > limits.bytesMax()) {
+    while (size() > limits.sessionsMax() || bytes > limits.bytesMax()) {
       Session oldest = Objects.requireNonNull(sessions.get(byUse.firstEntry().getValue()));
       byUse = byUse.minusFirstEntry();
       sessions = sessions.minus(oldest.id());
@@ -159,6 +177,7 @@ public final class SessionTable {
     SessionTable copy = new SessionTable(limits);
     copy.horizon = horizon;
     copy.bytes = bytes;
+    copy.newest = newest;
     copy.sessions = sessions;
     copy.byUse = byUse;
     return copy;
@@ -166,7 +185,8 @@ public final class SessionTable {
 
   /// Writes the table in the format of [SessionFormat].
   public void save(DataOutput out) throws IOException {
-    SessionFormat.write(horizon, sessions.values(), out);
+    TreePMap<Long, Session> all = newest == null ? sessions : sessions.plus(newest.id(), newest);
+    SessionFormat.write(horizon, all.values(), out);
   }
 
   /// Replaces the table by a saved one.
@@ -175,13 +195,14 @@ public final class SessionTable {
   ///   changed
   public void restore(DataInput in) throws IOException {
     SessionFormat.Saved saved = SessionFormat.read(in);
+    newest = null;
     sessions = TreePMap.empty();
     byUse = TreePMap.empty();
     bytes = 0;
     horizon = saved.horizon();
     for (Session session : saved.sessions()) {
-      byUse = byUse.plus(session.lastUsed(), session.id());
-      replace(session);
+      putAside(session);
+      bytes += session.bytes();
     }
   }
 }
