@@ -34,7 +34,11 @@ public record NodeReport(
   /// Sorts the node with the newest log last, which would win an election (§5.4.1). Its list of
   /// members counts for the cluster.
   public static final Comparator<NodeReport> NEWEST_LOG_LAST =
-      Comparator.comparingLong(NodeReport::lastTerm).thenComparingLong(NodeReport::lastIndex);
+      // The start-up cache holds this lambda, but not those in the methods of Comparator.
+      (one, other) ->
+          one.lastTerm != other.lastTerm
+              ? Long.compare(one.lastTerm, other.lastTerm)
+              : Long.compare(one.lastIndex, other.lastIndex);
 
   /// The parts of the status that do not decide who leads. A text is empty if it does not apply.
   ///

@@ -9,7 +9,10 @@ import java.util.SplittableRandom;
 /// The same seed gives the same commands. One thread at a time.
 final class Commands {
   /// The prefix shows users of the cluster where the keys came from.
-  private static final String PREFIX = "bench";
+  static final String PREFIX = "bench";
+
+  /// The position of the key in each command.
+  static final int KEY_START = 4;
 
   private static final byte[] PUT = "put ".getBytes(US_ASCII);
   private static final byte[] GET = "get ".getBytes(US_ASCII);

@@ -39,7 +39,7 @@ final class FirstWrite {
     Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       Problem problem;
-      switch (attempt(client, COMMAND)) {
+      switch (attempt(Connection.of(client), COMMAND)) {
         case Outcome.Done _ -> {
           return;
         }
@@ -58,9 +58,9 @@ final class FirstWrite {
     }
   }
 
-  static Outcome attempt(StreamClient client, byte[] command) throws InterruptedException {
+  static Outcome attempt(Connection connection, byte[] command) throws InterruptedException {
     BlockingQueue<Outcome> outcome = new ArrayBlockingQueue<>(1);
-    client.submit(command, outcome::add);
+    connection.write(command, outcome::add);
     return outcome.take();
   }
 }

@@ -7,7 +7,11 @@ import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.ProcessIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +38,23 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
 
   public Duration cpuOfAll() {
     return cpu().values().stream().reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// The resident memory of each node; empty on a system other than Linux.
+  List<Long> residentBytes() {
+    List<Long> bytes = new ArrayList<>();
+    for (NodeDescription node : cluster.description().nodes()) {
+      if (node.process() instanceof ProcessIdentity process) {
+        try {
+          Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
+              .filter(line -> line.startsWith("VmRSS:"))
+              .forEach(line -> bytes.add(Long.parseLong(line.replaceAll("\\D", "")) << 10));
+        } catch (IOException e) {
+          return List.of();
+        }
+      }
+    }
+    return bytes;
   }
 
   /// Waits until all nodes follow one leader and have all its entries.

@@ -5,7 +5,7 @@
 /// LoadRun -> LoadProgress                ClusterTimes           CommandTimes
 ///    |  \--> ClosedLoop -> Samples             |
 ///    |           \-> Commands               ClusterLauncher -> TemporaryCluster
-/// LoadResult  Connection -> the client
+/// LoadResult  Connection -> the client of the stream, or EtcdConnection with Watchers
 /// ```
 ///
 /// Read [io.raftctl.benchmark.LoadRun] first, then [io.raftctl.benchmark.ClosedLoop]. These two and

@@ -28,6 +28,9 @@ public final class Main {
   public static void main(String[] args) {
     // Numbers and dates in the output look the same in every country, because scripts read them.
     Locale.setDefault(Locale.US);
+    // No option uses these features of picocli, and their classes would delay each command.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     Long launcher = Long.getLong("raftctl.attended");
     if (launcher != null) {
       Thread.ofPlatform().daemon().start(() -> endWith(launcher));

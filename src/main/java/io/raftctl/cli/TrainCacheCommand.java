@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
+import io.raftctl.benchmark.Load;
+import io.raftctl.benchmark.LoadRun;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
@@ -28,7 +30,6 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.StartException;
 import io.raftctl.server.etcd.EtcdSettings;
-import io.raftctl.server.etcd.PutLoad;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,9 +89,11 @@ final class TrainCacheCommand extends Subcommand {
 
   private static final int CLIENTS = 64;
 
-  /// With fewer writes, the JVM would not recognize much of the code that nodes use most. More
-  /// writes take longer and improve little.
-  private static final int WRITES = 30_000;
+  /// With fewer requests of a protocol, the JVM would not recognize much of the code that nodes use
+  /// most. More requests take longer and improve little.
+  private static final int REQUESTS = 20_000;
+
+  private static final Duration LOAD_TIME_MAX = Duration.ofSeconds(10);
 
   private static final String FOR_NODES = "node";
   private static final String FOR_TLS = "command-tls";
@@ -132,11 +135,27 @@ final class TrainCacheCommand extends Subcommand {
       String endpoint = String.valueOf(first.address());
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
         runCommands(endpoint, data);
-        PutLoad.run(first.address(), CLIENTS, WRITES);
+        Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
+        putUnderLoad(both, false);
+        putUnderLoad(both, true);
       }
       TlsIdentity.useInProcess(identity);
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
         runCommandsOfNodes(endpoint, data);
+      }
+    }
+  }
+
+  /// @param isEtcd whether the clients speak etcd's protocol
+  private static void putUnderLoad(Endpoints nodes, boolean isEtcd) throws InterruptedException {
+    Duration round = Duration.ofSeconds(1);
+    Load load = new Load(isEtcd, CLIENTS, 1, 2000, 16, 256, 10, 1, 0, Duration.ZERO, round);
+    Deadline deadline = Deadline.after(LOAD_TIME_MAX);
+    for (long done = 0; done < REQUESTS && !deadline.isOver(); ) {
+      try {
+        done += new LoadRun(load, null).run(nodes, LOAD_TIME_MAX).done();
+      } catch (ClusterException e) {
+        // On a busy machine the leader changes. The next round finds the new one.
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.raftctl.cluster;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,29 +48,7 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
           "-XX:-UsePerfData",
           "-XX:+ExitOnOutOfMemoryError",
           "-Xlog:disable",
-          "-Xlog:all=error:stderr",
-          "-Dio.netty.allocator.numHeapArenas=1",
-          "-Dio.netty.allocator.numDirectArenas=1",
-          "-Dio.netty.allocator.maxOrder=3",
-          "-Dio.netty.eventLoopThreads=1");
-
-  // Options for measurements. As in the launcher, code is inlined less.
-  private static final List<String> FAST =
-      List.of(
-          "-Xmx1g",
-          "-XX:InlineSmallCode=600",
-          "-XX:FreqInlineSize=100",
-          "-XX:MaxInlineLevel=6",
-          "-XX:-UsePerfData",
-          "-XX:+ExitOnOutOfMemoryError",
-          "-Xlog:disable");
-
-  // As in the launcher, which gives the reason.
-  private static final List<String> NO_COMPILER_DELAY =
-      List.of(
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:Tier0ProfileDelayFactor=1",
-          "-XX:Tier2ProfileDelayFactor=1");
+          "-Xlog:all=error:stderr");
 
   public JavaNodeProgram {
     jvm = List.copyOf(jvm);
@@ -80,16 +59,13 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
     return new JavaNodeProgram(SMALL);
   }
 
-  /// Nodes for measurements, with fully optimized code and a heap of up to 1 GiB.
+  /// Nodes with the options of this process. The launcher gives `bench` the same ones as a node.
   public static JavaNodeProgram fast() {
-    List<String> options = new ArrayList<>(FAST);
-    if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
-      options.add("-XX:+UseTransparentHugePages"); // As in the launcher.
-    }
-    if (Runtime.version().feature() == 25) {
-      options.addAll(NO_COMPILER_DELAY);
-    }
-    return new JavaNodeProgram(options);
+    return new JavaNodeProgram(
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .filter(option -> option.startsWith("-X") || option.startsWith("-Draftctl.sizeHeap"))
+            .filter(option -> !option.startsWith(CACHE_FLAG))
+            .toList());
   }
 
   @Override

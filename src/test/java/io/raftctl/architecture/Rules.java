@@ -127,6 +127,7 @@ final class Rules {
                     root + ".transport.grpc..",
                     root + ".server..",
                     root + ".client..",
+                    root + ".benchmark..",
                     root + ".proto..")))
         .should()
         .dependOnClassesThat(

@@ -1,6 +1,7 @@
 package io.raftctl.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
@@ -18,6 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `raftctl bench` on real clusters. No test depends on the measured times.
 @EndToEnd
@@ -38,6 +41,11 @@ class BenchEndToEndTest {
     assertThat(json.getDouble("measuredSeconds")).isGreaterThanOrEqualTo(1);
     assertThat(json.getDouble("clientCpuMicrosPerRequest")).isPositive();
     assertThat(json.getDouble("nodesCpuMicrosPerRequest")).isPositive();
+    if (Files.isDirectory(Path.of("/proc/self"))) {
+      assertThat(json.getArray("residentBytes"))
+          .hasSize(3)
+          .allMatch(it -> ((Number) it).longValue() > 1 << 20);
+    }
     int done = 0;
     for (String kind : new String[] {"writes", "reads"}) {
       JsonObject requests = json.getObject(kind);
@@ -54,6 +62,54 @@ class BenchEndToEndTest {
     try (Stream<Path> left = Files.list(folder)) {
       assertThat(left.map(path -> path.getFileName().toString())).containsOnly("state");
     }
+  }
+
+  @Test
+  @LongRun
+  void protocolOfEtcdHasPutsRangesAndWatchers() throws Exception {
+    JsonObject json =
+        measure(
+            "--protocol=etcd --clients=6 --connections=3 --keys=50 --reads=50 --range=10 --watchers=20 --warmup=1s --time=2s"
+                .split(" "));
+    assertThat(json.getString("protocol")).isEqualTo("etcd");
+    assertThat(json.getInt("failed")).isZero();
+    assertThat(json.getObject("reads").getInt("done")).isPositive();
+    JsonObject events = json.getObject("events");
+    assertThat(events.getInt("done")).isGreaterThan(json.getObject("writes").getInt("done"));
+    assertThat(events.getDouble("p50Millis")).isStrictlyBetween(0.0, 60_000.0);
+  }
+
+  @Test
+  @LongRun
+  void twoClustersAreComparedInPairsOfRuns() throws Exception {
+    String bench = "bench -n 1 --clients 2 --warmup 200ms --time 1s --runs 2 -o json --against";
+    ProcessRun run =
+        Order.of(
+                folder,
+                Launcher.PATH,
+                "with-cluster",
+                "-n",
+                "1",
+                "--",
+                "sh",
+                "-c",
+                "\"$0\" " + bench + " $RAFTCTL_ENDPOINTS",
+                Launcher.PATH)
+            .with(Launcher.environment())
+            .with("XDG_STATE_HOME", folder.resolve("state").toString())
+            .run();
+    run.assertExit(0);
+    JsonObject json = parse(run.out());
+    double[] ratios = new double[2];
+    for (int pair = 0; pair < 2; pair++) {
+      JsonObject other = json.getArray("against").getObject(pair);
+      assertThat(other.isNull("nodes")).isTrue();
+      ratios[pair] =
+          json.getArray("runs").getObject(pair).getDouble("donePerSecond")
+              / other.getDouble("donePerSecond");
+    }
+    assertThat(json.getDouble("ratio")).isCloseTo((ratios[0] + ratios[1]) / 2, within(0.01));
+    assertThat(json.getDouble("ratioMin")).isCloseTo(Math.min(ratios[0], ratios[1]), within(0.01));
   }
 
   @Test
@@ -91,9 +147,10 @@ class BenchEndToEndTest {
     assertTimings(json.getObject("status"), 2);
   }
 
-  @Test
-  void runWithoutSuccessFails() throws Exception {
-    ProcessRun run = raftctl("-e", "127.0.0.1:1", "--timeout", "500ms");
+  @ParameterizedTest
+  @ValueSource(strings = {"raftctl", "etcd"})
+  void runWithoutSuccessFails(String protocol) throws Exception {
+    ProcessRun run = raftctl("-e", "127.0.0.1:1", "--timeout", "500ms", "--protocol", protocol);
     run.assertExit(3);
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).startsWith("raftctl: ").hasLineCount(1);
@@ -107,6 +164,9 @@ class BenchEndToEndTest {
         refused("-e", "127.0.0.1:1", "-n", "3"), "--nodes applies to a temporary cluster only");
     assertUsage(refused("--key-size", "3"), "--key-size for 10000 keys must be");
     assertUsage(refused("--jvm", "slow"), "unknown --jvm 'slow'");
+    assertUsage(refused("--protocol", "zab"), "unknown --protocol 'zab'");
+    assertUsage(refused("--watchers", "3"), "need --protocol etcd");
+    assertUsage(refused("--runs", "3"), "only with --against");
   }
 
   private ProcessRun refused(String... arguments) throws Exception {

@@ -104,7 +104,7 @@ class LoadRunTest {
     for (int i = 0; i < load.connections(); i++) {
       connections.add(new Answering(node));
     }
-    return LoadRun.over(load, List.copyOf(connections), () -> Duration.ZERO);
+    return new LoadRun(load, null).over(List.copyOf(connections));
   }
 
   /// Answers on a thread of its own, in order.

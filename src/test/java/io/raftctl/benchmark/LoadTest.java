@@ -15,7 +15,7 @@ class LoadTest {
 
   static Load load(int keys, int keyBytes, int valueBytes, int readsPercent) {
     Duration moment = Duration.ofMillis(50);
-    return new Load(8, 2, keys, keyBytes, valueBytes, readsPercent, moment, moment);
+    return new Load(false, 8, 2, keys, keyBytes, valueBytes, readsPercent, 1, 0, moment, moment);
   }
 
   @Test
@@ -59,7 +59,7 @@ class LoadTest {
         .isThrownBy(() -> load(100, 16, 256, 101))
         .withMessageContaining("--reads");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Load(1, 2, 1, 16, 1, 0, LOAD.warmUp(), LOAD.time()))
+        .isThrownBy(() -> new Load(false, 1, 2, 1, 16, 1, 0, 1, 0, LOAD.warmUp(), LOAD.time()))
         .withMessage("--connections must not be more than --clients, which is 1");
   }
 

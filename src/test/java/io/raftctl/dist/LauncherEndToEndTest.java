@@ -242,6 +242,18 @@ class LauncherEndToEndTest extends InstalledLauncher {
       assertThat(run.out()).contains("+UseSerialGC").contains("TieredStopAtLevel=1");
     }
 
+    @Test
+    void userWhoSizesTheHeapGetsTheRulesOfJava() throws Exception {
+      Order node =
+          raftctl("node").with("RAFTCTL_JAVA_HOME", fakeJavaHome("echo \"$@\"").toString());
+      assertThat(node.with("RAFTCTL_JAVA_OPTS", "-Xmx2g").run().out())
+          .contains("sizeHeap", "MaxNewSize");
+      for (String own : List.of("-Xms1g", "-XX:+UseZGC")) {
+        assertThat(node.with("RAFTCTL_JAVA_OPTS", own).run().out())
+            .doesNotContain("sizeHeap", "MaxNewSize");
+      }
+    }
+
     /// A Java refuses to start with an option that it does not know.
     @Test
     void diagnosticOptionsAreOnlyForJava25() throws Exception {

@@ -3,8 +3,8 @@ package io.raftctl.cli.bench;
 import io.raftctl.benchmark.ClusterLauncher;
 import io.raftctl.benchmark.ClusterTimes;
 import io.raftctl.benchmark.CommandTimes;
+import io.raftctl.benchmark.Comparison;
 import io.raftctl.benchmark.Load;
-import io.raftctl.benchmark.LoadResult;
 import io.raftctl.benchmark.LoadRun;
 import io.raftctl.benchmark.TemporaryCluster;
 import io.raftctl.cli.command.Options;
@@ -21,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -30,6 +33,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /// The options have no picocli defaults, so that an option of another benchmark can be refused.
 public final class BenchCommand extends Subcommand {
   private static final List<String> PROFILES = List.of("fast", "small");
+
+  private static final List<String> PROTOCOLS = List.of("raftctl", "etcd");
 
   /// The default for `load`.
   private static final Duration WARM_UP = Duration.ofSeconds(5);
@@ -60,6 +65,16 @@ public final class BenchCommand extends Subcommand {
       syntax.integer("--value-size", "BYTES", "Size of a value (default: 256).");
   private final OptionSpec reads =
       syntax.integer("--reads", "PERCENT", "Share of reads (default: 0).");
+  private final OptionSpec protocol =
+      syntax.option(
+          "--protocol", "NAME", PROTOCOLS, "raftctl, or etcd for any etcd too (default: raftctl).");
+  private final OptionSpec range =
+      syntax.integer("--range", "N", "Keys of each read, with --protocol etcd (default: 1).");
+  private final OptionSpec watchers =
+      syntax.integer("--watchers", "N", "Watches of all keys, with --protocol etcd (default: 0).");
+  private final OptionSpec against =
+      syntax.option(
+          "--against", "HOST:PORT,...", "Alternate with this cluster, and print the ratio.");
   private final OptionSpec warmUp =
       syntax.duration(
           "--warmup",
@@ -70,7 +85,7 @@ public final class BenchCommand extends Subcommand {
   private final OptionSpec timeout =
       syntax.duration("--timeout", "Timeout of a request (default: 5s).");
   private final OptionSpec runs =
-      syntax.integer("--runs", "N", "Repetitions (default: start 5, failover 10, command 20).");
+      syntax.integer("--runs", "N", "Repetitions (default: 5; failover 10, command 20).");
   private final PositionalParamSpec what = syntax.choice("BENCHMARK", Bench.NAMES, "load");
 
   @Override
@@ -92,7 +107,7 @@ public final class BenchCommand extends Subcommand {
 
     Examples:
       raftctl bench --clients 64 --reads 90 --time 30s
-      raftctl bench failover --runs 20
+      raftctl bench --protocol etcd --against 127.0.0.1:2379
     """;
   }
 
@@ -103,30 +118,52 @@ public final class BenchCommand extends Subcommand {
     ClusterLauncher clusters = launcher(bench, report.console());
     ClusterTimes times = new ClusterTimes(clusters);
     BenchReport to = new BenchReport(report, bench.word());
+    Supplier<ExitCode> printing;
+    try (BenchProgress _ = new BenchProgress(report.console(), expected(bench))) {
+      printing =
+          switch (bench) {
+            case LOAD -> load(clusters, report);
+            case START -> later(to::timings, times.start(runs(5)));
+            case FAILOVER -> later(to::timings, times.failover(runs(10)));
+            case IDLE -> later(to::idle, times.idle(warmUp(bench), time()));
+            case COMMAND -> later(to::command, command(clusters, report.console()));
+          };
+    }
+    return printing.get();
+  }
+
+  /// A result is printed only after the line of the progress is erased.
+  private static <T> Supplier<ExitCode> later(Function<T, ExitCode> print, T result) {
+    return () -> print.apply(result);
+  }
+
+  private @Nullable Duration expected(Bench bench) throws ClusterException {
+    Duration once = warmUp(bench).plus(time());
     return switch (bench) {
-      case LOAD -> load(clusters, report);
-      case START -> to.timings(times.start(runs(5)));
-      case FAILOVER -> to.timings(times.failover(runs(10)));
-      case IDLE -> to.idle(times.idle(warmUp(bench), time()));
-      case COMMAND -> command(clusters, to, report.console());
+      case LOAD -> against.getValue() == null ? once : once.multipliedBy(2L * runs(5));
+      case IDLE -> once;
+      case START, FAILOVER, COMMAND -> null;
     };
   }
 
-  private ExitCode load(ClusterLauncher clusters, Report report)
+  private Supplier<ExitCode> load(ClusterLauncher clusters, Report report)
       throws ClusterException, InterruptedException {
-    Endpoints running = running(report.console());
-    if (running != null) {
-      LoadResult result = LoadRun.run(settings(), running, timeout(), () -> Duration.ZERO);
-      return new LoadReport(report, null).print(result);
-    }
     Load load = settings(); // Checked before anything is started.
-    try (TemporaryCluster cluster = clusters.start()) {
-      LoadResult result = LoadRun.run(load, cluster.endpoints(), timeout(), cluster::cpuOfAll);
-      return new LoadReport(report, clusters).print(result);
+    Endpoints running = running(endpoints, report.console());
+    Endpoints other = running(against, report.console());
+    try (TemporaryCluster own = running == null ? clusters.start() : null) {
+      Endpoints measured = own == null ? Objects.requireNonNull(running) : own.endpoints();
+      LoadReport to = new LoadReport(report, own == null ? null : clusters);
+      Comparison.Run run = () -> new LoadRun(load, own).run(measured, timeout());
+      return other == null
+          ? later(to::print, run.run())
+          : later(
+              new ComparisonReport(report, to)::print,
+              Comparison.of(runs(5), run, () -> new LoadRun(load, null).run(other, timeout())));
     }
   }
 
-  private ExitCode command(ClusterLauncher clusters, BenchReport report, Console console)
+  private CommandTimes command(ClusterLauncher clusters, Console console)
       throws ClusterException, InterruptedException {
     String launcher = System.getProperty("raftctl.launcher");
     if (launcher == null) {
@@ -135,12 +172,12 @@ public final class BenchCommand extends Subcommand {
           "start it with raftctl, not with java -jar");
     }
     int runs = runs(20);
-    Endpoints running = running(console);
+    Endpoints running = running(endpoints, console);
     if (running != null) {
-      return report.command(CommandTimes.measure(Path.of(launcher), running, runs));
+      return CommandTimes.measure(Path.of(launcher), running, runs);
     }
     try (TemporaryCluster cluster = clusters.start()) {
-      return report.command(CommandTimes.measure(Path.of(launcher), cluster.endpoints(), runs));
+      return CommandTimes.measure(Path.of(launcher), cluster.endpoints(), runs);
     }
   }
 
@@ -151,6 +188,9 @@ public final class BenchCommand extends Subcommand {
         throw ClusterException.usage(
             option.longestName() + " does not apply to bench " + bench.word(), "remove it");
       }
+    }
+    if (bench == Bench.LOAD && runs.getValue() != null && against.getValue() == null) {
+      throw ClusterException.usage("--runs applies to a load only with --against", "remove it");
     }
     if (endpoints.getValue() != null) {
       for (OptionSpec option : List.of(nodes, data, jvm)) {
@@ -164,27 +204,35 @@ public final class BenchCommand extends Subcommand {
   }
 
   private Load settings() throws ClusterException {
+    String spoken = Options.valueOr(protocol, "raftctl");
+    if (!PROTOCOLS.contains(spoken)) {
+      throw ClusterException.usage("unknown --protocol '" + spoken + "'", "choose raftctl or etcd");
+    }
     return Options.read(
         () ->
             new Load(
+                spoken.equals("etcd"),
                 Options.valueOr(clients, 256),
                 Options.valueOr(connections, 1),
                 Options.valueOr(keys, 10_000),
                 Options.valueOr(keySize, 16),
                 Options.valueOr(valueSize, 256),
                 Options.valueOr(reads, 0),
+                Options.valueOr(range, 1),
+                Options.valueOr(watchers, 0),
                 warmUp(Bench.LOAD),
                 time()));
   }
 
-  /// The running cluster of `-e`, or null for a temporary one.
-  private @Nullable Endpoints running(Console console) throws ClusterException {
-    String given = endpoints.getValue();
+  /// The running cluster that an option names, or null.
+  private static @Nullable Endpoints running(OptionSpec option, Console console)
+      throws ClusterException {
+    String given = option.getValue();
     if (given == null) {
       return null;
     }
     TlsOptions.useEnvironment(console);
-    return Options.read(() -> Endpoints.parse(given, "-e"));
+    return Options.read(() -> Endpoints.parse(given, option.shortestName()));
   }
 
   private ClusterLauncher launcher(Bench bench, Console console) throws ClusterException {

@@ -10,6 +10,7 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import java.time.Duration;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the result of a load as a table, or as JSON with the unit in each name.
@@ -32,6 +33,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         new Table("", "DONE", "PER SECOND", "P50 MS", "P90 MS", "P99 MS", "P99.9 MS", "MAX MS");
     row(table, "writes", result.writes(), result.measured());
     row(table, "reads", result.reads(), result.measured());
+    row(table, "events", result.events(), result.measured());
     report.line(table.toString());
     report.line("failed " + result.failed() + ", outcome unknown " + result.unknown());
     Load load = result.load();
@@ -39,7 +41,9 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         "%d clients on %s, %d keys of %d bytes, values of %d bytes, measured for %.1f s"
             .formatted(
                 load.clients(),
-                load.connections() == 1 ? "1 stream" : load.connections() + " streams",
+                load.connections()
+                    + (load.isEtcd() ? " connection" : " stream")
+                    + (load.connections() == 1 ? "" : "s"),
                 load.keys(),
                 load.keyBytes(),
                 load.valueBytes(),
@@ -55,8 +59,17 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
     } else {
       double nodes = result.microsPerRequest(result.nodesCpu());
       report.line(cpu + ", all nodes %.1f µs".formatted(nodes));
-      report.line(own.nodes() + " nodes, data on " + own.fileSystem());
+      report.line(own.nodes() + " nodes, data on " + own.fileSystem() + memory(result));
     }
+  }
+
+  /// A line for the end of a text, with the line break before it; empty if the memory is unknown.
+  String memory(LoadResult result) {
+    return result.residentBytes().isEmpty()
+        ? ""
+        : result.residentBytes().stream()
+            .map(bytes -> Long.toString(bytes >> 20))
+            .collect(Collectors.joining(", ", "\nresident memory of the nodes: ", " MiB"));
   }
 
   private static void row(Table table, String kind, Samples samples, Duration measured) {
@@ -73,17 +86,20 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
     }
   }
 
-  private JsonObject json(LoadResult result) {
+  JsonObject json(LoadResult result) {
     Load load = result.load();
     return JsonData.of("bench", "load")
         .and("nodes", own == null ? null : own.nodes())
         .and("fileSystem", own == null ? null : own.fileSystem())
+        .and("protocol", load.isEtcd() ? "etcd" : "raftctl")
         .and("clients", load.clients())
         .and("connections", load.connections())
         .and("keys", load.keys())
         .and("keyBytes", load.keyBytes())
         .and("valueBytes", load.valueBytes())
         .and("readsPercent", load.readsPercent())
+        .and("rangeKeys", load.rangeKeys())
+        .and("watchers", load.watchers())
         .and("warmUpSeconds", seconds(load.warmUp()))
         .and("measuredSeconds", seconds(result.measured()))
         .and("done", result.done())
@@ -93,8 +109,10 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         .and("longestGapMillis", BenchReport.millis(result.longestGap()))
         .and("clientCpuMicrosPerRequest", perRequest(result, result.clientCpu()))
         .and("nodesCpuMicrosPerRequest", own == null ? null : perRequest(result, result.nodesCpu()))
+        .and("residentBytes", result.residentBytes().isEmpty() ? null : result.residentBytes())
         .and("writes", json(result.writes(), result.measured()))
-        .and("reads", json(result.reads(), result.measured()));
+        .and("reads", json(result.reads(), result.measured()))
+        .and("events", json(result.events(), result.measured()));
   }
 
   private static JsonObject json(Samples samples, Duration measured) {

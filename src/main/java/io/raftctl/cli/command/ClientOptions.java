@@ -41,7 +41,8 @@ public final class ClientOptions {
     timeout =
         syntax.duration(
             "--timeout",
-            "Time limit of %s (default: %ds).".formatted(limited, standard.toSeconds()));
+            // A format with a number would load the data of the locale, and delay each command.
+            "Time limit of " + limited + " (default: " + standard.toSeconds() + "s).");
     tls = new TlsOptions(syntax);
     token = new TokenOption(syntax);
   }

@@ -9,6 +9,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
+import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
@@ -35,6 +36,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
   public static ForegroundNode start(
       NodeSettings settings, @Nullable ExecSettings exec, Consumer<String> log, Report report)
       throws ClusterException {
+    HeapSizing.start();
     NodeServer server;
     try {
       server = NodeServer.start(settings, exec, log);

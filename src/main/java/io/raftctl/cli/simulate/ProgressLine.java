@@ -12,7 +12,6 @@ final class ProgressLine implements AutoCloseable {
   private static final int COLUMNS_MAX = 79;
   private static final int BAR_COLUMNS_MAX = 20;
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final String ERASE = "\r\033[K";
 
   private final Console console;
   private final Seeds seeds;
@@ -30,7 +29,7 @@ final class ProgressLine implements AutoCloseable {
   void show(Totals totals, Duration elapsed) {
     if (watched && elapsed.minus(shown).compareTo(PAUSE) >= 0) {
       shown = elapsed;
-      console.err().append(ERASE).append(line(seeds, totals, coverage, elapsed)).flush();
+      console.showProgress(line(seeds, totals, coverage, elapsed));
     }
   }
 
@@ -40,7 +39,7 @@ final class ProgressLine implements AutoCloseable {
       long acts = left.count(_ -> true);
       int nodes = left.world().nodes();
       String text = "shrinking: %d actions on %d nodes left".formatted(acts, nodes);
-      console.err().append(ERASE).append(text).flush();
+      console.showProgress(text);
     }
   }
 
@@ -79,8 +78,6 @@ final class ProgressLine implements AutoCloseable {
 
   @Override
   public void close() {
-    if (watched) {
-      console.err().append(ERASE).flush();
-    }
+    console.showProgress("");
   }
 }

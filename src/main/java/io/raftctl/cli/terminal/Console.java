@@ -76,6 +76,13 @@ public record Console(
         && !"dumb".equals(env.get("TERM"));
   }
 
+  /// Replaces the last line of `err`, if that is a terminal. An empty text erases the line.
+  public void showProgress(String text) {
+    if (isWatched()) {
+      err.append("\r\033[K").append(text).flush();
+    }
+  }
+
   /// Whether `in` and `out` are the terminal of this process.
   public boolean isTerminal() {
     return in instanceof StandardInput && hasTerminal();

@@ -7,9 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
@@ -17,8 +15,6 @@ import io.raftctl.api.Problem;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.OutcomeBatch;
-import io.raftctl.security.Tokens;
-import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +42,6 @@ final class StreamConnection {
   private static final Metadata.Key<byte[]> HINT =
       Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  private static final int WINDOW_BYTES = 4 << 20;
-  private static final int MESSAGE_BYTES_MAX = 64 << 20;
-
   private final Address node;
   private final InetSocketAddress address;
   private final EventLoop loop;
@@ -67,27 +60,7 @@ final class StreamConnection {
     this.address = address;
     this.loop = loop;
     this.listener = listener;
-    // The retries and the service discovery of gRPC are switched off, because the client decides
-    // when to call which node.
-    channel =
-        ChannelBuilders.to(address)
-            .eventLoopGroup(loop)
-            .channelType(NioSocketChannel.class)
-            .directExecutor()
-            .disableRetry()
-            .disableServiceConfigLookUp()
-            .proxyDetector(_ -> null)
-            .initialFlowControlWindow(WINDOW_BYTES)
-            .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-            .build();
-  }
-
-  private static Metadata headers(String host) {
-    Metadata headers = new Metadata();
-    Metadata.Key<String> authorization =
-        Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    Tokens.forHost(host).ifPresent(token -> headers.put(authorization, "Bearer " + token));
-    return headers;
+    channel = NodeChannels.open(address, loop);
   }
 
   void open() {
@@ -100,7 +73,7 @@ final class StreamConnection {
     openedNanos = System.nanoTime();
     var _ =
         ClientGrpc.newStub(channel)
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers(host)))
+            .withInterceptors(NodeChannels.token(host))
             .submit(new Observer());
   }
 

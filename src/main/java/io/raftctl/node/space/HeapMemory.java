@@ -8,6 +8,7 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,17 @@ public final class HeapMemory implements Memory {
           .filter(pool -> pool.getType() == MemoryType.HEAP && pool.getCollectionUsage() != null)
           .toList();
 
-  private final @Nullable GarbageCollectorMXBean young =
-      ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
-          .filter(collector -> collector.getName().equals("G1 Young Generation"))
-          .findAny()
-          .orElse(null);
+  private final @Nullable GarbageCollectorMXBean young = youngCollector().orElse(null);
   private final long bytes = Runtime.getRuntime().maxMemory();
   private final AtomicBoolean measuring = new AtomicBoolean();
   private volatile long nextNanos = System.nanoTime();
+
+  /// Empty if the collector is not G1.
+  static Optional<GarbageCollectorMXBean> youngCollector() {
+    return ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
+        .filter(collector -> collector.getName().equals("G1 Young Generation"))
+        .findAny();
+  }
 
   @Override
   public int usedPermille() {

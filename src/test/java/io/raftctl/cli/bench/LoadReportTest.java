@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +23,15 @@ class LoadReportTest {
     Duration second = Duration.ofSeconds(1);
     LoadResult result =
         new LoadResult(
-            new Load(8, 1, 100, 16, 64, 0, second, second),
+            new Load(false, 8, 1, 100, 16, 64, 0, 1, 0, second, second),
             second,
+            new Samples(),
             new Samples(),
             new Samples(),
             Duration.ofNanos(12_345_678),
             Duration.ZERO,
-            Duration.ZERO);
+            Duration.ZERO,
+            List.of());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream data = new PrintStream(out, true, UTF_8);
     Console console =

@@ -1,0 +1,107 @@
+package io.raftctl.node.space;
+
+import com.sun.management.GarbageCollectorMXBean;
+import com.sun.management.GcInfo;
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/// Keeps the heap of this process in proportion to its live data, and shrinks it after a load.
+///
+/// Left to itself, G1 grows the heap as long as that saves any time, up to a quarter of the host's
+/// memory, and an idle process never gives it back. The launcher switches that growth off, and
+/// makes G1 mark the heap at a fixed occupancy. After each marking, G1 resizes the heap to a share
+/// of free space. This class keeps setting that share, so that the heap gets the size that
+/// [#wanted] names.
+public final class HeapSizing {
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /// The garbage that may accumulate even if there are few data.
+  private static final long GARBAGE_BYTES_MIN = 16 << 20;
+
+  /// A process is idle after 20 s without a collection. Periodic collections then run for 20 s.
+  private static final int IDLE_INTERVALS = 40;
+
+  private static final int SHRINKING_INTERVALS = 40;
+
+  private final HotSpotDiagnosticMXBean options;
+  private final GarbageCollectorMXBean young;
+  private final MemoryPoolMXBean old;
+  private final int markedPercent;
+  private long collections;
+
+  /// The intervals since the last collections that a load has caused.
+  private int quiet;
+
+  private HeapSizing(HotSpotDiagnosticMXBean options, GarbageCollectorMXBean young) {
+    this.options = options;
+    this.young = young;
+    this.old =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getName().equals("G1 Old Gen"))
+            .findAny()
+            .orElseThrow();
+    this.markedPercent =
+        Integer.parseInt(options.getVMOption("InitiatingHeapOccupancyPercent").getValue());
+  }
+
+  /// Begins on a thread of its own, if the launcher has prepared G1 for it.
+  public static void start() {
+    if (Boolean.getBoolean("raftctl.sizeHeap")) {
+      Thread.ofPlatform().name("heap-size").daemon().start(HeapSizing::run);
+    }
+  }
+
+  private static void run() {
+    LockSupport.parkNanos(INTERVAL.toNanos()); // The start of the node comes first.
+    var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    HeapSizing sizing = new HeapSizing(options, HeapMemory.youngCollector().orElseThrow());
+    while (true) {
+      sizing.adjust();
+      LockSupport.parkNanos(INTERVAL.toNanos());
+    }
+  }
+
+  private void adjust() {
+    long before = collections;
+    collections = young.getCollectionCount();
+    boolean isBusy = collections > before && causesCollections();
+    quiet = isBusy ? 0 : Math.min(quiet + 1, IDLE_INTERVALS + SHRINKING_INTERVALS);
+    if (quiet == IDLE_INTERVALS) {
+      keepFree(0);
+      options.setVMOption("G1PeriodicGCInterval", "2000");
+    } else if (quiet == IDLE_INTERVALS + SHRINKING_INTERVALS || isBusy) {
+      options.setVMOption("G1PeriodicGCInterval", "0");
+    }
+    if (isBusy) {
+      MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+      long atMarking =
+          Math.max(old.getUsage().getUsed(), heap.getCommitted() * markedPercent / 100);
+      long wanted = wanted(old.getCollectionUsage().getUsed(), markedPercent);
+      keepFree(100 - 100 * atMarking / wanted);
+    }
+  }
+
+  /// Whether the last collection was due to a load. Heartbeats alone take minutes to fill the young
+  /// generation, and periodic collections find it almost empty.
+  private boolean causesCollections() {
+    GcInfo last = young.getLastGcInfo();
+    MemoryUsage eden = last == null ? null : last.getMemoryUsageBeforeGc().get("G1 Eden Space");
+    return quiet < IDLE_INTERVALS || (eden != null && eden.getUsed() > 8 << 20);
+  }
+
+  /// The size of a heap that is marked when its garbage is a third of its live data.
+  static long wanted(long liveBytes, int markedPercent) {
+    return (liveBytes + liveBytes / 3 + GARBAGE_BYTES_MIN) * 100 / markedPercent;
+  }
+
+  private void keepFree(long percent) {
+    long free = Math.clamp(percent, 10, 70);
+    options.setVMOption("MinHeapFreeRatio", "0"); // It must never exceed the other one.
+    options.setVMOption("MaxHeapFreeRatio", Long.toString(free + 5));
+    options.setVMOption("MinHeapFreeRatio", Long.toString(free));
+  }
+}
