@@ -2793,9 +2793,10 @@ function _picocli_raftctl_bench() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '-n' '--nodes' '--data' '--jvm' '--clients' '--connections' '--keys' '--key-size' '--value-size' '--reads' '--warmup' '--time' '--timeout' '--runs'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '-n' '--nodes' '--data' '--jvm' '--clients' '--connections' '--keys' '--key-size' '--value-size' '--reads' '--protocol' '--range' '--watchers' '--against' '--warmup' '--time' '--timeout' '--runs'"
   local FORMAT_option_args=("text" "json") # --output values
   local PROFILE_option_args=("fast" "small") # --jvm values
+  local NAME_option_args=("raftctl" "etcd") # --protocol values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2838,6 +2839,20 @@ function _picocli_raftctl_bench() {
       return
       ;;
     '--reads')
+      return
+      ;;
+    '--protocol')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${NAME_option_args[@]}" ) )
+      return $?
+      ;;
+    '--range')
+      return
+      ;;
+    '--watchers')
+      return
+      ;;
+    '--against')
       return
       ;;
     '--warmup')

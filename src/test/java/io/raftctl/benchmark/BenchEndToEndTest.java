@@ -69,7 +69,8 @@ class BenchEndToEndTest {
   void protocolOfEtcdHasPutsRangesAndWatchers() throws Exception {
     JsonObject json =
         measure(
-            "--protocol=etcd --clients=6 --connections=3 --keys=50 --reads=50 --range=10 --watchers=20 --warmup=1s --time=2s"
+            ("--protocol=etcd --clients=6 --connections=3 --keys=50 --reads=50 --range=10"
+                    + " --watchers=20 --warmup=1s --time=2s")
                 .split(" "));
     assertThat(json.getString("protocol")).isEqualTo("etcd");
     assertThat(json.getInt("failed")).isZero();

@@ -45,15 +45,13 @@ public final class BenchCommand extends Subcommand {
   private final OptionSpec nodes =
       syntax.integer("-n,--nodes", "N", "Number of nodes of the temporary cluster (default: 3).");
   private final OptionSpec data =
-      syntax.option(
-          "--data", "DIR", "Directory for the temporary cluster (default: the current directory).");
+      syntax.option("--data", "DIR", "Directory for the temporary cluster (default: here).");
   private final OptionSpec jvm =
       syntax.option(
           "--jvm",
           "PROFILE",
           PROFILES,
-          "Java settings of the temporary nodes: fast, or small as in local-cluster (default:"
-              + " small for start and idle, else fast).");
+          "Java options: fast, or small (default for start and idle).");
   private final OptionSpec clients =
       syntax.integer("--clients", "N", "Number of concurrent requests (default: 256).");
   private final OptionSpec connections =
@@ -99,15 +97,13 @@ public final class BenchCommand extends Subcommand {
       idle      processor time of the nodes of an unused cluster
       command   durations of 'raftctl get' and 'raftctl status'
 
-    The benchmarks 'load' and 'command' can use a running cluster (-e), and leave keys
-    that begin with 'bench' in it. Otherwise, a temporary cluster is started.
-
+    Keys that begin with 'bench' stay in the clusters of -e and --against.
     Exit codes of load: 1 if the first write was refused or no request succeeded, 3 if
     the first write was not applied, 4 if its outcome is unknown.
-
     Examples:
       raftctl bench --clients 64 --reads 90 --time 30s
-      raftctl bench --protocol etcd --against 127.0.0.1:2379
+      raftctl bench --protocol etcd --watchers 100
+      raftctl bench failover --runs 20
     """;
   }
 
