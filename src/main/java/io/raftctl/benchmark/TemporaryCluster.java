@@ -44,7 +44,8 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
   List<Long> residentBytes() {
     List<Long> bytes = new ArrayList<>();
     for (NodeDescription node : cluster.description().nodes()) {
-      if (node.process() instanceof ProcessIdentity process) {
+      ProcessIdentity process = node.process();
+      if (process != null) {
         try {
           Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
               .filter(line -> line.startsWith("VmRSS:"))

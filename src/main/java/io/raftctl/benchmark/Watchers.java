@@ -49,7 +49,8 @@ final class Watchers implements StreamObserver<WatchResponse> {
       if (!created.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         onError(Status.DEADLINE_EXCEEDED.withDescription("a watch got no answer").asException());
       }
-      if (problem instanceof Problem refusal) {
+      Problem refusal = problem;
+      if (refusal != null) {
         throw new ClusterException(refusal);
       }
     }

@@ -115,6 +115,6 @@ final class TurnThreads {
   void join() throws InterruptedException {
     thread.join();
     turning.lock();
-    turning.unlock();
+    takeAndUnlock(false); // It takes no turn any more.
   }
 }

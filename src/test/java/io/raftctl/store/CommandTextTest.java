@@ -26,7 +26,8 @@ class CommandTextTest {
         command = command.with(letter);
         asText = asText.with(letter);
       }
-      if (CommandText.plainPut(command.shared()) instanceof Request.Put put) {
+      Request.Put put = CommandText.plainPut(command.shared());
+      if (put != null) {
         plain++;
         assertThat(StoreCommand.parse(asText.shared())).isEqualTo(new StoreCommand.Operation(put));
       }
