@@ -144,6 +144,12 @@
       <artifactId>jline</artifactId>
       <version>3.30.16</version>
     </dependency>
+    <!-- The configuration files of etcd. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+      <version>3.2</version>
+    </dependency>
     <!-- Persistent maps: the state of the store at an index, without stopping the writes. -->
     <dependency>
       <groupId>org.pcollections</groupId>

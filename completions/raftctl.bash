@@ -499,7 +499,7 @@ function _picocli_raftctl_node() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--faults' '--packets' '--insecure'"
-  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--ready-file'"
+  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
   local MODE_option_args=("accept" "prefer" "require") # --tls-mode values
@@ -567,6 +567,9 @@ function _picocli_raftctl_node() {
     '--snapshot-bytes')
       return
       ;;
+    '--history')
+      return
+      ;;
     '--exec')
       return
       ;;
@@ -613,7 +616,7 @@ function _picocli_raftctl_etcd() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--name' '--data-dir' '--listen-peer-urls' '--listen-client-urls' '--initial-advertise-peer-urls' '--advertise-client-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout'"
+  local arg_opts="'-o' '--output' '--name' '--data-dir' '--listen-peer-urls' '--listen-client-urls' '--initial-advertise-peer-urls' '--advertise-client-urls' '--initial-cluster' '--initial-cluster-state' '--initial-cluster-token' '--heartbeat-interval' '--election-timeout' '--config-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -659,6 +662,12 @@ function _picocli_raftctl_etcd() {
       ;;
     '--election-timeout')
       return
+      ;;
+    '--config-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
       ;;
   esac
 
@@ -2660,8 +2669,9 @@ function _picocli_raftctl_snapshot() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--keep-revision' '--drop-tokens'"
-  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
   local FORMAT_option_args=("text" "json") # --output values
+  local NAME_option_args=("raftctl" "etcd") # --format values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2682,6 +2692,11 @@ function _picocli_raftctl_snapshot() {
       ;;
     '--cluster')
       return
+      ;;
+    '--format')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${NAME_option_args[@]}" ) )
+      return $?
       ;;
     '-e'|'--endpoints')
       return

@@ -77,6 +77,7 @@ complete -c raftctl -n '__raftctl_runs node' -l message-delay -x -d 'Delay each 
 complete -c raftctl -n '__raftctl_runs node' -l faults -d 'Let commands such as '\''block'\'' inject faults (default: no).'
 complete -c raftctl -n '__raftctl_runs node' -l packets -d 'Let '\''block'\'' drop real packets; this needs NET_ADMIN.'
 complete -c raftctl -n '__raftctl_runs node' -l snapshot-bytes -x -d 'Minimum size of the log between snapshots (default: 64MiB).'
+complete -c raftctl -n '__raftctl_runs node' -l history -x -d 'Memory for old revisions, or all (default: up to 32MiB).'
 complete -c raftctl -n '__raftctl_runs node' -l exec -x -d 'State machine program, run by sh -c (default: the built-in store).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of the program: lines or jsonl (default: lines).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-timeout -x -d 'Skip a command if the program takes longer; 0s: never (default: 1m).'
@@ -85,7 +86,7 @@ complete -c raftctl -n '__raftctl_runs node' -l tls-min-version -x -a 'TLS1.2 TL
 complete -c raftctl -n '__raftctl_runs node' -l insecure -d 'Do not warn if the node listens to other hosts without TLS.'
 complete -c raftctl -n '__raftctl_runs node' -l ready-file -r -F -d 'File to write once the node accepts requests.'
 
-complete -c raftctl -n __fish_use_subcommand -a etcd -d 'Run one node of a cluster, with the flags of etcd 3.4'
+complete -c raftctl -n __fish_use_subcommand -a etcd -d 'Run one node of a cluster, with the flags of etcd 3.6'
 complete -c raftctl -n '__raftctl_runs etcd' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs etcd' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs etcd' -l name -x -d 'Name of this member (default: default).'
@@ -99,6 +100,7 @@ complete -c raftctl -n '__raftctl_runs etcd' -l initial-cluster-state -x -d 'new
 complete -c raftctl -n '__raftctl_runs etcd' -l initial-cluster-token -x -d 'Name of a new cluster (default: etcd-cluster).'
 complete -c raftctl -n '__raftctl_runs etcd' -l heartbeat-interval -x -d 'Time between heartbeats (default: 100).'
 complete -c raftctl -n '__raftctl_runs etcd' -l election-timeout -x -d 'Wait before an election (default: 1000).'
+complete -c raftctl -n '__raftctl_runs etcd' -l config-file -r -F -d 'Take all settings from this file in YAML.'
 
 complete -c raftctl -n __fish_use_subcommand -a submit -d 'Submit a command, and print its reply once it is applied'
 complete -c raftctl -n '__raftctl_runs submit' -s h -l help -d 'Show this help.'
@@ -460,6 +462,7 @@ complete -c raftctl -n '__raftctl_runs snapshot' -s o -l output -x -a 'text json
 complete -c raftctl -n '__raftctl_runs snapshot' -l data-dir -x -a '(__fish_complete_directories)' -d 'For restore: the new node'\''s empty data directory.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l id -x -d 'For restore: the new node'\''s id.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l cluster -x -d 'For restore: a name for the new cluster, other than the old one.'
+complete -c raftctl -n '__raftctl_runs snapshot' -l format -x -a 'raftctl etcd' -d 'For save: raftctl or etcd (default: raftctl).'
 complete -c raftctl -n '__raftctl_runs snapshot' -l keep-revision -d 'Do not raise the restored revision; fences may repeat.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l drop-tokens -d 'Revoke all restored access tokens.'
 complete -c raftctl -n '__raftctl_runs snapshot' -s e -l endpoints -x -d 'Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).'

@@ -249,7 +249,7 @@ public final class NodeServer implements AutoCloseable {
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
-        new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io);
+        new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io, log);
     taken.push(layer::close);
     RouteTable routes = new RouteTable(served, layer, page, metrics);
     NodePorts ports = new NodePorts(settings, routes, io, budget, log, taken::push);

@@ -34,6 +34,7 @@ import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
@@ -41,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,13 +61,15 @@ public final class NodeServices implements AutoCloseable {
 
   /// @param scheme the scheme of the nodes' addresses, `http` or `https`
   /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
+  /// @param log takes lines for the operator
   public NodeServices(
       ServedNode served,
       EtcdSettings settings,
       String scheme,
       Peers peers,
       BiConsumer<NodeId, Address> introduced,
-      IoThread io) {
+      IoThread io,
+      Consumer<String> log) {
     Node node = served.node();
     KeyValueStore keys = served.store();
     Background background = new VirtualThreads(node, io);
@@ -91,13 +95,16 @@ public final class NodeServices implements AutoCloseable {
     KnownAttributes attributes = new KnownAttributes(served, peers, scheme);
     this.store = new StoreService(node, keys, admission, commands, leader, link, background);
     store.start(settings.retention(), settings.progressInterval());
+    store.startUpkeep(
+        new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()), log);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
     etcdMethods.addAll(new LeaseMethods(store, ids).all());
     etcdMethods.add(new WatchMethod(store.watches(), ids).method());
     etcdMethods.addAll(new ElectionMethods(store, admission, ids).all());
     etcdMethods.addAll(
         new ClusterMethods(served, members, leader, link, attributes, ids, scheme).all());
-    etcdMethods.addAll(new MaintenanceMethods(served, store, admin, ids).all());
+    etcdMethods.addAll(
+        new MaintenanceMethods(served, store, admin, ids, settings.quotaBytes()).all());
   }
 
   /// The services of gRPC for one port.

@@ -14,6 +14,7 @@ import static io.raftctl.server.http.Route.blocking;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.HealthProbe;
 import io.raftctl.server.etcd.KeyRoutes;
 import io.raftctl.server.etcd.json.JsonGateway;
@@ -51,7 +52,9 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
       JsonGateway gateway = new JsonGateway(services.etcdMethods(), access);
-      String version = "{\"etcdserver\":\"3.4.23\",\"etcdcluster\":\"3.4.0\"}";
+      String version =
+          "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
+              .formatted(EtcdSettings.VERSION, EtcdSettings.CLUSTER_VERSION);
       table.addAll(
           List.of(
               blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
@@ -98,18 +101,22 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
   private List<Route> monitoring() {
     Route metrics = blocking("GET /metrics", READ, this::metrics).takesAny();
     StoreService store = services.store();
-    return store == null
-        ? List.of(metrics)
-        : List.of(
-            metrics,
-            Route.of("GET /health", READ, new HealthProbe(served, store, services.admin())::probe)
-                .takesAny());
+    if (store == null) {
+      return List.of(metrics);
+    }
+    HealthProbe probe = new HealthProbe(served, store, services.admin());
+    List<Route> table = new ArrayList<>(List.of(metrics));
+    table.add(Route.of("GET /health", READ, probe::health).takesAny());
+    for (String path : List.of("/livez", "/livez/*", "/readyz", "/readyz/*")) {
+      table.add(blocking("* " + path, READ, probe::checks).takesAny().with(TEXT));
+    }
+    return table;
   }
 
   /// A port for monitoring is often open to more hosts than the other ports, so it has few routes.
   Routes forMonitoring(AccessControl access) {
     List<Route> table = new ArrayList<>(monitoring());
-    table.add(unknown("/metrics and /health"));
+    table.add(unknown("/metrics, /health, /livez and /readyz"));
     return new Router(table, access, served::hosts);
   }
 

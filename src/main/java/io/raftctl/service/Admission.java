@@ -47,6 +47,9 @@ public record Admission(
     }
     boolean isTyped = store != null && RequestFormat.isRequest(command);
     Request request = isTyped || hasPrefix ? KeyValueStore.requestOf(command) : null;
+    if (request instanceof Request.Settings) {
+      throw RequestException.invalid("only a leader writes the settings of the store");
+    }
     if (request != null) {
       checkPrefix(caller, request);
       if (isTyped) {

@@ -89,7 +89,7 @@ public final class KeyValueStore implements StoreMachine {
   public int quotaPermille() {
     int used = (int) Math.min(1000, 1000.0 * space.bytes() / quotaBytes);
     quotaReached &= used >= 900;
-    return quotaReached ? 1000 : used;
+    return quotaReached || (used >= 900 && space.settings().isAtQuota()) ? 1000 : used;
   }
 
   /// Whether the quota has room for a command.

@@ -91,6 +91,14 @@ public final class ReadableText {
       case Request.LeaseGrant(long id, long seconds) ->
           "lease grant " + seconds + "s as " + lease(id);
       case Request.LeaseRevoke(long id) -> "lease revoke " + lease(id);
+      case Request.Settings(long historyBytes, boolean isAtQuota) ->
+          "settings: "
+              + (historyBytes == 0
+                  ? "default history"
+                  : historyBytes == Long.MAX_VALUE
+                      ? "history until compacted"
+                      : "history of " + historyBytes + " bytes")
+              + (isAtQuota ? ", alarm NOSPACE" : "");
       case Request.LeaseTimes times ->
           "lease times"
               + list(" ", times.leases(), ", ", it -> lease(it.lease()) + " " + it.seconds() + "s");

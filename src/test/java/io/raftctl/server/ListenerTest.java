@@ -62,6 +62,7 @@ class ListenerTest {
         standard.operationsMax(),
         standard.requestBytesMax(),
         standard.quotaBytes(),
+        0,
         standard.retention(),
         standard.progressInterval());
   }

@@ -441,9 +441,9 @@ class KeyValueStoreTest {
       assertThatThrownBy(() -> store.read(new ByteArrayInputStream(shorter)))
           .isInstanceOf(IOException.class);
     }
-    bytes[0] = 4;
+    bytes[0] = 5;
     assertThatThrownBy(() -> store.read(new ByteArrayInputStream(bytes)))
-        .hasMessageContaining("version 4");
+        .hasMessageContaining("version 5");
   }
 
   /// The effect of a command depends only on the commands before it, and not on settings of the

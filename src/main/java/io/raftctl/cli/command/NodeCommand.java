@@ -39,8 +39,7 @@ public final class NodeCommand extends Subcommand {
 
     Environment variables set the same options: RAFTCTL_DATA_DIR for --data-dir, and so on;
     RAFTCTL_BLOCK=packets for --packets. SIGTERM and Ctrl-C stop the node cleanly.
-    Exit codes: 2 wrong settings; 5 the cluster removed the node or does not admit it;
-    6 a port, a file or the disk failed.
+    Exit codes: 2 wrong settings; 5 removed or not admitted; 6 a port, a file or the disk failed.
 
     Examples:
       raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md

@@ -80,6 +80,9 @@ final class NodeOptions {
           "--snapshot-bytes",
           "SIZE",
           "Minimum size of the log between snapshots (default: 64MiB).");
+  private final OptionSpec history =
+      syntax.option(
+          "--history", "SIZE", "Memory for old revisions, or all (default: up to 32MiB).");
   private final OptionSpec exec =
       syntax.option(
           "--exec", "CMD", "State machine program, run by sh -c (default: the built-in store).");
@@ -212,7 +215,7 @@ final class NodeOptions {
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
         tls,
-        EtcdSettings.DEFAULT);
+        EtcdSettings.ofNode(value(history, env, "", NodeOptions::parseHistory)));
   }
 
   /// Refuses a --peers or --join without a node, because the node would then start a new cluster of
@@ -298,6 +301,10 @@ final class NodeOptions {
 
   private static List<Address> parseSeeds(String text) {
     return Endpoints.elements(text).stream().map(Address::parseNew).toList();
+  }
+
+  private static long parseHistory(String text) {
+    return text.isEmpty() ? 0 : text.equals("all") ? Long.MAX_VALUE : parseBytes(text);
   }
 
   private static long parseBytes(String text) {

@@ -26,7 +26,7 @@ public final class EtcdCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Run one node of a cluster, with the flags of etcd 3.4.
+    Run one node of a cluster, with the flags of etcd 3.6.
 
     Environment variables set the same flags: ETCD_DATA_DIR for --data-dir, and so on.
     docs/operate/as-etcd.md lists all flags, also those for TLS. SIGTERM and Ctrl-C stop the \
@@ -49,7 +49,8 @@ public final class EtcdCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) throws ClusterException, IOException {
     Console console = report.console();
-    FlagValues given = flags.values(console.env());
+    List<String> notes = new ArrayList<>();
+    FlagValues given = flags.values(console.env(), console.directory(), notes::add);
     if (given.isOn("version")) {
       report.line("etcd Version: " + EtcdSettings.VERSION);
       report.line("raftctl Version: " + VersionCommand.version());
@@ -57,6 +58,7 @@ public final class EtcdCommand extends Subcommand {
     }
     String name = given.text("name", FlagSettings.NAME);
     Consumer<String> log = line -> ForegroundNode.log(console, name, line);
+    notes.forEach(log);
     for (String variable : flags.unknownVariables(console.env())) {
       log.accept("the variable " + variable + " is ignored, because etcd has no such setting");
     }

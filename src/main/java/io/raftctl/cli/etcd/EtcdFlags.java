@@ -2,21 +2,24 @@ package io.raftctl.cli.etcd;
 
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The flags of etcd 3.4.23, and the later ones for versions of TLS. Some have an effect, some are
-/// accepted without one, and some are refused, because their user would rely on something that
-/// raftctl does not do.
+/// The flags of etcd 3.4, 3.5 and 3.6. Some have an effect, some are accepted without one, and some
+/// are refused, because their user would rely on something that raftctl does not do.
 final class EtcdFlags {
   /// Flags with an effect that the help leaves out, because it would be too long.
   private static final List<String> FURTHER =
       List.of(
+          "listen-client-http-urls",
+          "watch-progress-notify-interval",
           "listen-metrics-urls",
           "max-txn-ops",
           "max-request-bytes",
@@ -70,13 +73,47 @@ final class EtcdFlags {
           "proxy-write-timeout",
           "proxy-read-timeout",
           "experimental-initial-corrupt-check",
-          "experimental-corrupt-check-time",
-          "experimental-backend-bbolt-freelist-type",
           "experimental-enable-lease-checkpoint",
           "experimental-enable-lease-checkpoint-persist",
-          "experimental-compaction-batch-limit",
-          "experimental-warning-apply-duration",
+          "feature-gates",
+          "client-cert-file",
+          "client-key-file",
+          "max-learners",
+          "experimental-max-learners",
+          "log-format",
+          "enable-log-rotation",
+          "log-rotation-config-json",
+          "raft-read-timeout",
+          "raft-write-timeout",
+          "self-signed-cert-validity",
+          "socket-reuse-address",
+          "socket-reuse-port",
+          "v2-deprecation",
+          "experimental-set-member-localaddr",
           "unsafe-no-fsync");
+
+  /// More such flags, which etcd has with and without `experimental-` before their names.
+  private static final List<String> ONCE_EXPERIMENTAL =
+      List.of(
+          "backend-bbolt-freelist-type",
+          "bootstrap-defrag-threshold-megabytes",
+          "compact-hash-check-enabled",
+          "compact-hash-check-time",
+          "compaction-batch-limit",
+          "compaction-sleep-interval",
+          "corrupt-check-time",
+          "downgrade-check-time",
+          "memory-mlock",
+          "snapshot-catchup-entries",
+          "stop-grpc-service-on-defrag",
+          "txn-mode-write-with-shared-buffer",
+          "warning-apply-duration",
+          "warning-unary-request-duration",
+          "enable-distributed-tracing",
+          "distributed-tracing-address",
+          "distributed-tracing-instance-id",
+          "distributed-tracing-sampling-rate",
+          "distributed-tracing-service-name");
 
   /// Flags that may only have their default.
   ///
@@ -94,7 +131,27 @@ final class EtcdFlags {
     refuse("discovery-proxy", "", names);
     refuse("discovery-srv", "", names);
     refuse("discovery-srv-name", "", names);
-    refuse("config-file", "", "give its settings as flags or ETCD_ variables");
+    for (String setting :
+        List.of(
+            "token",
+            "endpoints",
+            "dial-timeout",
+            "request-timeout",
+            "keepalive-time",
+            "keepalive-timeout",
+            "insecure-transport",
+            "insecure-skip-tls-verify",
+            "cert",
+            "key",
+            "cacert",
+            "user",
+            "password")) {
+      refuse("discovery-" + setting, "", names);
+    }
+    String both = "use a --peer-cert-file for servers and clients";
+    refuse("peer-client-cert-file", "", both);
+    refuse("peer-client-key-file", "", both);
+    refuse("peer-skip-client-san-verification", "false", "put each host into its certificate");
     refuse("enable-v2", "false", "use clients of version 3 of the API");
     refuse("experimental-enable-v2v3", "", "use clients of version 3 of the API");
     refuse(
@@ -140,6 +197,18 @@ final class EtcdFlags {
           "experimental-enable-lease-checkpoint",
           "experimental-enable-lease-checkpoint-persist",
           "experimental-peer-skip-client-san-verification",
+          "peer-skip-client-san-verification",
+          "enable-log-rotation",
+          "socket-reuse-address",
+          "socket-reuse-port",
+          "experimental-set-member-localaddr",
+          "compact-hash-check-enabled",
+          "memory-mlock",
+          "stop-grpc-service-on-defrag",
+          "txn-mode-write-with-shared-buffer",
+          "enable-distributed-tracing",
+          "discovery-insecure-transport",
+          "discovery-insecure-skip-tls-verify",
           "enable-grpc-gateway",
           "unsafe-no-fsync");
 
@@ -165,8 +234,11 @@ final class EtcdFlags {
     use("initial-cluster-token", "NAME", "Name of a new cluster (default: etcd-cluster).");
     use("heartbeat-interval", "MILLIS", "Time between heartbeats (default: 100).");
     use("election-timeout", "MILLIS", "Wait before an election (default: 1000).");
+    use("config-file", "FILE", "Take all settings from this file in YAML.");
     FURTHER.forEach(this::hide);
     WITHOUT_EFFECT.forEach(this::hide);
+    ONCE_EXPERIMENTAL.forEach(this::hide);
+    ONCE_EXPERIMENTAL.forEach(flag -> hide("experimental-" + flag));
     REFUSED.keySet().forEach(this::hide);
   }
 
@@ -196,7 +268,7 @@ final class EtcdFlags {
         others.add(argument);
       } else if (equals >= 0) {
         given.put(flag, argument.substring(equals + 1));
-      } else if (SWITCHES.contains(flag)) {
+      } else if (SWITCHES.contains(flag) || SWITCHES.contains(flag.replace("experimental-", ""))) {
         given.put(flag, "true");
       } else if (i + 1 < arguments.size()) {
         i++;
@@ -212,10 +284,12 @@ final class EtcdFlags {
   }
 
   /// The values of the parsed flags and of the environment. A flag wins over its variable, and an
-  /// empty variable counts as not set.
+  /// empty variable counts as not set. As in etcd, a configuration file replaces both.
   ///
+  /// @param log takes a line for each unknown setting in that file
   /// @throws ClusterException if a flag is refused
-  FlagValues values(Map<String, String> env) throws ClusterException {
+  FlagValues values(Map<String, String> env, Path directory, Consumer<String> log)
+      throws ClusterException {
     Map<String, FlagValues.Setting> settings = new TreeMap<>();
     options.forEach(
         (flag, option) -> {
@@ -227,6 +301,17 @@ final class EtcdFlags {
             settings.put(flag, new FlagValues.Setting(variable(flag), ofVariable));
           }
         });
+    String file = new FlagValues(settings).text("config-file", "");
+    if (!file.isEmpty()) {
+      settings.keySet().retainAll(List.of("version"));
+      settings.putAll(ConfigFile.read(directory, file));
+      settings.forEach(
+          (flag, setting) -> {
+            if (!options.containsKey(flag)) {
+              log.accept(setting.source() + " is ignored, because etcd has no such setting");
+            }
+          });
+    }
     for (Map.Entry<String, Refused> refused : REFUSED.entrySet()) {
       FlagValues.Setting setting = settings.get(refused.getKey());
       Refused rule = refused.getValue();

@@ -13,6 +13,7 @@ import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -106,16 +107,26 @@ final class FlagSettings {
         flags.has("listen-metrics-urls")
             ? flags.parse("listen-metrics-urls", "", EtcdUrl::parseAll)
             : List.of();
+    List<EtcdUrl> clients =
+        new ArrayList<>(flags.parse("listen-client-urls", CLIENT_URL, EtcdUrl::parseAll));
+    if (flags.has("listen-client-http-urls")) {
+      clients.addAll(flags.parse("listen-client-http-urls", "", EtcdUrl::parseAll));
+    }
+    String progress = "watch-progress-notify-interval";
     return new EtcdSettings(
-        files.listeners(flags.parse("listen-client-urls", CLIENT_URL, EtcdUrl::parseAll)),
+        files.listeners(clients),
         files.listeners(monitoring),
         new MemberAttributes(flags.text("name", NAME), advertised),
         (int) flags.number("max-txn-ops", RequestRules.OPERATIONS_MAX, 1, OPERATIONS_MAX),
         (int)
             flags.number("max-request-bytes", EtcdSettings.REQUEST_BYTES_MAX, 1, REQUEST_BYTES_MAX),
         quotaBytes(flags),
+        Long.MAX_VALUE,
         retention(flags),
-        flags.parse("experimental-watch-progress-notify-interval", "10m", FlagSettings::span));
+        flags.parse(
+            flags.has(progress) ? progress : "experimental-" + progress,
+            "10m",
+            FlagSettings::interval));
   }
 
   /// Without a quota, the memory of the node is the limit.
@@ -145,6 +156,11 @@ final class FlagSettings {
           }
           return new Retention.Revisions(Long.parseLong(text));
         });
+  }
+
+  /// A configuration file has an interval in nanoseconds.
+  private static Duration interval(String text) {
+    return span(text.matches("[0-9]{10,18}") ? Long.parseLong(text) / 1_000_000_000 + "s" : text);
   }
 
   /// Reads a span of time as Go writes it, such as `1h30m`.

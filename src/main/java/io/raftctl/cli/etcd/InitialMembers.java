@@ -7,13 +7,18 @@ import io.raftctl.api.FileReplacement;
 import io.raftctl.api.Members;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.cli.command.Options;
+import io.raftctl.cli.snapshot.EtcdSnapshots;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.RestoreOptions;
+import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// elect itself.
 ///
 /// The node's data are in the folder `member`, as in etcd. A directory that another command has
-/// made is used as it is, and its identity names the node and the cluster.
+/// made is used as it is, and its identity names the node and the cluster. If etcd has restored a
+/// snapshot there, the node copies it to the folder `raftctl` at its first start.
 ///
 /// @param peers the members of a new cluster, or this node alone if it joins an existing cluster
 /// @param join members of the cluster to join; empty for a new cluster
@@ -42,6 +48,7 @@ record InitialMembers(
     String cluster, NodeId id, SortedMap<NodeId, Address> peers, List<Address> join) {
   private static final String ADVERTISED = "initial-advertise-peer-urls";
   private static final String FILE = "initial-cluster";
+  private static final String BESIDE_ETCD = "raftctl";
   private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
 
   /// The membership of the node that has this data directory.
@@ -53,6 +60,8 @@ record InitialMembers(
       throws ClusterException {
     try {
       return find(flags, isTls, directory);
+    } catch (SnapshotDamagedException e) {
+      throw ClusterException.local(String.valueOf(e.getMessage()), "restore the snapshot again");
     } catch (IOException e) {
       throw ClusterException.local(
           FileErrors.describe(e), "correct it, or choose another --data-dir");
@@ -62,14 +71,18 @@ record InitialMembers(
   private static InitialMembers find(FlagValues flags, boolean isTls, Path directory)
       throws ClusterException, IOException {
     Path file = directory.resolve(FILE);
-    DataDirectory.Identity owner = owner(data(directory));
+    RestoredDirectory ofEtcd = new RestoredDirectory(directory);
+    if (ofEtcd.exists() && !ofEtcd.isUnused()) {
+      throw ClusterException.local(
+          "etcd has run in " + directory + ", so its database may lack the last writes",
+          "run 'etcdctl snapshot save' while etcd runs, and 'etcdutl snapshot restore' into a new"
+              + " --data-dir for each member (docs/operate/from-etcd.md)");
+    }
+    // An interrupted copy is made again.
+    boolean copies = ofEtcd.exists() && !isFinished(data(directory));
+    DataDirectory.Identity owner = copies ? null : owner(data(directory));
     if (owner != null && Files.exists(file)) {
       return read(flags, owner, file);
-    }
-    if (Files.exists(directory.resolve(DataDirectory.MEMBER).resolve("wal"))) {
-      throw ClusterException.local(
-          directory + " has the data of an etcd, which raftctl cannot read",
-          "choose another --data-dir, and copy the keys with 'etcdctl make-mirror'");
     }
     EtcdUrl own = flags.parse(ADVERTISED, "http://localhost:2380", EtcdUrl::parseOne);
     String name = flags.text("name", FlagSettings.NAME);
@@ -93,6 +106,13 @@ record InitialMembers(
     InitialMembers found;
     if (owner != null) {
       found = ofOwner(owner, ofNewCluster(flags, all), directory);
+    } else if (copies) {
+      if (Files.exists(file)) {
+        throw ClusterException.local(
+            "the data of raftctl in " + data(directory) + " are gone",
+            "remove this member, and add it again with an empty --data-dir");
+      }
+      found = copy(ofEtcd, ofNewCluster(flags, all));
     } else {
       requireNoNodesIn(directory);
       found = state.equals("existing") ? lookUp(own, all) : ofNewCluster(flags, all);
@@ -101,8 +121,26 @@ record InitialMembers(
     return found;
   }
 
+  /// Copies the keys of etcd. The name of the cluster depends on them, so that members which were
+  /// restored from different snapshots refuse each other.
+  private static InitialMembers copy(RestoredDirectory ofEtcd, InitialMembers listed)
+      throws IOException {
+    KeySpace keys = ofEtcd.keys();
+    String cluster = listed.cluster + "-" + RestoredDirectory.fingerprint(keys);
+    var _ =
+        EtcdSnapshots.into(data(ofEtcd.directory()), cluster, listed.id, RestoreOptions.NONE, keys);
+    return new InitialMembers(cluster, listed.id, listed.peers, List.of());
+  }
+
+  private static boolean isFinished(Path data) {
+    return Files.exists(data.resolve(DataDirectory.IDENTITY));
+  }
+
   /// The folder of the node's data in `--data-dir`.
   static Path data(Path directory) {
+    if (new RestoredDirectory(directory).exists() || isBegun(directory.resolve(BESIDE_ETCD))) {
+      return directory.resolve(BESIDE_ETCD);
+    }
     Path member = directory.resolve(DataDirectory.MEMBER);
     return isBegun(directory) && !isBegun(member) ? directory : member;
   }

@@ -2,6 +2,7 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.cli.snapshot.EtcdSnapshots;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
@@ -13,6 +14,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.store.keyspace.KeySpace;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,9 +37,15 @@ record RestoredCluster(Path file, String name, RestoreOptions changes, Report re
       }
     }
     try {
-      SnapshotFiles.requireIntact(file, name); // Before the nodes get their directories.
+      // Before the nodes get their directories.
+      KeySpace ofEtcd = SnapshotFiles.requireIntact(file, name, report);
       for (NodeDescription node : cluster.nodes()) {
-        restore(cluster.cluster(), node);
+        if (ofEtcd == null) {
+          restore(cluster.cluster(), node);
+        } else {
+          EtcdSnapshots.into(
+              node.data(), cluster.cluster(), new NodeId(node.id()), changes, ofEtcd);
+        }
       }
       SnapshotFiles.notes(cluster.nodes().getFirst().data(), changes).warn(report);
     } catch (NoSuchFileException e) {

@@ -23,6 +23,13 @@ public final class SnapshotCommand extends Subcommand {
   private final OptionSpec cluster =
       syntax.option(
           "--cluster", "NAME", "For restore: a name for the new cluster, other than the old one.");
+  private final OptionSpec format =
+      syntax.parsed(
+          "--format",
+          "NAME",
+          List.of("raftctl", "etcd"),
+          "For save: raftctl or etcd (default: raftctl).",
+          it -> Options.oneOf(it, "raftctl", "etcd"));
   private final RestoreFlags changes = new RestoreFlags(syntax);
   private final ClientOptions client = new ClientOptions(syntax);
 
@@ -35,6 +42,8 @@ public final class SnapshotCommand extends Subcommand {
       restore FILE|-  create the data directory of one node of a new cluster
       verify FILE|-   check every byte; exit code 1: the file is damaged
       ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)
+
+    restore and verify also take the snapshots of etcd.
 
     Examples:
       raftctl snapshot save backup.snap
@@ -52,6 +61,9 @@ public final class SnapshotCommand extends Subcommand {
       Options.refuse(action, "use it with 'snapshot restore'", data, id, cluster);
       Options.refuse(action, "use it with 'snapshot restore'", changes.all());
     }
+    if (!chosen.equals("save")) {
+      Options.refuse(action, "the format of a file is recognized", format);
+    }
     SnapshotFiles files = new SnapshotFiles(report);
     String name = file.getValue();
     if (chosen.equals("ls")) {
@@ -62,7 +74,9 @@ public final class SnapshotCommand extends Subcommand {
           "snapshot " + chosen + " needs a file", "see 'raftctl snapshot --help'");
     }
     return switch (chosen) {
-      case "save" -> new SnapshotSave(client.admin(report.console()), report).save(name);
+      case "save" ->
+          new SnapshotSave(client.admin(report.console()), "etcd".equals(format.getValue()), report)
+              .save(name);
       case "verify" -> files.verify(name);
       default -> restore(files, name, report);
     };

@@ -11,6 +11,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
@@ -20,6 +21,7 @@ import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotHeader;
 import io.raftctl.storage.snapshot.SnapshotReader;
+import io.raftctl.store.keyspace.KeySpace;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `snapshot restore`, `verify` and `ls`: snapshots as files of this machine.
 public record SnapshotFiles(Report report) {
@@ -48,7 +51,12 @@ public record SnapshotFiles(Report report) {
   }
 
   ExitCode verify(String name) throws IOException {
-    try (InputStream input = open(name)) {
+    try (BufferedInputStream input = open(name)) {
+      EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
+      if (ofEtcd != null) {
+        printIntact(ofEtcd, name);
+        return ExitCode.DONE;
+      }
       Found found = read(input, name);
       report.print(
           "%s is intact: cluster %s, index %d, term %d, %d bytes"
@@ -67,26 +75,62 @@ public record SnapshotFiles(Report report) {
     }
   }
 
+  private void printIntact(EtcdSnapshot.Content found, String name) {
+    KeySpace keys = found.keys();
+    report.print(
+        "%s is an intact snapshot of etcd: revision %d, %d keys, %d leases, Auth %s"
+            .formatted(
+                name,
+                keys.revision(),
+                keys.size(),
+                keys.leases().size(),
+                found.hasAuth() ? "on" : "off"),
+        JsonData.of("file", name)
+            .and("format", "etcd")
+            .and("revision", keys.revision())
+            .and("keys", keys.size())
+            .and("leases", keys.leases().size())
+            .and("auth", found.hasAuth())
+            .and("intact", true));
+  }
+
   ExitCode restore(
       String name, String directory, String node, String called, RestoreOptions changes)
       throws ClusterException, IOException {
     Path target = report.console().directory().resolve(directory);
     String cluster = NewNode.cluster(called);
     NodeId id = NewNode.id(node);
-    try {
-      if (!name.equals("-")) {
+    try (BufferedInputStream input = open(name)) {
+      KeySpace ofEtcd = keysOfEtcd(input, file(name), name, report);
+      if (ofEtcd == null && !name.equals("-")) {
         requireRestorable(name, cluster); // Before the directory is touched.
       }
-      try (InputStream input = open(name)) {
-        Snapshot snapshot = into(target, cluster, id, changes, input, name);
-        printRestored(snapshot, notes(target, changes), name, target, id, cluster);
-      }
+      Snapshot snapshot =
+          ofEtcd == null
+              ? into(target, cluster, id, changes, input, name)
+              : EtcdSnapshots.into(target, cluster, id, changes, ofEtcd);
+      printRestored(snapshot, notes(target, changes), name, target, id, cluster);
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
       return report.failed(String.valueOf(e.getMessage()), DAMAGED_HINT);
     } catch (NoSuchFileException e) {
       return missing(name);
     }
+  }
+
+  /// The keys of a snapshot of etcd; null if it is none.
+  private static @Nullable KeySpace keysOfEtcd(
+      BufferedInputStream input, @Nullable Path file, String name, Report report)
+      throws IOException {
+    EtcdSnapshot.Content content = EtcdSnapshots.read(input, file, name);
+    if (content == null) {
+      return null;
+    }
+    content.requireNoAuth(name);
+    if (content.users() > 0) {
+      report.warn("dropped-users", "the users and roles in " + name + " are not restored");
+    }
+    return content.keys();
   }
 
   private void requireRestorable(String name, String cluster) throws IOException {
@@ -98,11 +142,17 @@ public record SnapshotFiles(Report report) {
   /// Reads a whole snapshot, so that a damaged one is refused before anything is written.
   ///
   /// @param name of the file in messages
+  /// @return its keys if it is a snapshot of etcd, otherwise null
   /// @throws SnapshotDamagedException if it is damaged
   /// @throws StorageException if it is a directory
-  public static void requireIntact(Path file, String name) throws IOException {
-    try (InputStream input = open(file, name)) {
-      read(input, name);
+  public static @Nullable KeySpace requireIntact(Path file, String name, Report report)
+      throws IOException {
+    try (BufferedInputStream input = open(file, name)) {
+      KeySpace ofEtcd = keysOfEtcd(input, file, name, report);
+      if (ofEtcd == null) {
+        read(input, name);
+      }
+      return ofEtcd;
     }
   }
 
@@ -187,13 +237,17 @@ public record SnapshotFiles(Report report) {
     return file.getFileName().toString().startsWith("snapshot-");
   }
 
-  private InputStream open(String name) throws IOException {
-    return name.equals("-")
-        ? report.console().in()
-        : open(report.console().directory().resolve(name), name);
+  /// Null for standard input.
+  private @Nullable Path file(String name) {
+    return name.equals("-") ? null : report.console().directory().resolve(name);
   }
 
-  private static InputStream open(Path file, String name) throws IOException {
+  private BufferedInputStream open(String name) throws IOException {
+    Path file = file(name);
+    return file == null ? new BufferedInputStream(report.console().in()) : open(file, name);
+  }
+
+  private static BufferedInputStream open(Path file, String name) throws IOException {
     if (Files.isDirectory(file)) {
       throw new StorageException(name + " is a directory; give a snapshot file");
     }

@@ -23,7 +23,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// `snapshot save`: saves the state of a running cluster, and checks it on arrival.
-record SnapshotSave(AdminClient cluster, Report report) {
+///
+/// @param isForEtcd whether the snapshot is saved in the format of etcd
+record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
   ExitCode save(String name) throws ClusterException, IOException {
     Path file = report.console().directory().resolve(name);
     if (!name.equals("-") && Files.exists(file) && !Files.isRegularFile(file)) {
@@ -85,7 +87,16 @@ record SnapshotSave(AdminClient cluster, Report report) {
     };
   }
 
-  private static Snapshot copy(SnapshotStream stream, OutputStream target) throws IOException {
+  private Snapshot copy(SnapshotStream stream, OutputStream target) throws IOException {
+    if (isForEtcd) {
+      return InterruptibleRead.run(
+          () -> {
+            Snapshot snapshot =
+                EtcdSnapshots.convert(new SnapshotReader(stream.bytes(), "the stream"), target);
+            target.flush();
+            return snapshot;
+          });
+    }
     Copying source = new Copying(stream.bytes(), target);
     try {
       return InterruptibleRead.run(

@@ -2,6 +2,7 @@
 ///
 /// [io.raftctl.cli.snapshot.SnapshotCommand] is the command line. `SnapshotSave` saves the state of
 /// a live cluster. `SnapshotFiles` reads snapshots on this machine and creates data directories.
+/// `EtcdSnapshots` converts those of etcd.
 @NullMarked
 package io.raftctl.cli.snapshot;
 

@@ -12,6 +12,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.ClusterGrpc;
 import io.raftctl.proto.etcd.Member;
 import io.raftctl.proto.etcd.MemberAddResponse;
+import io.raftctl.proto.etcd.MemberListRequest;
 import io.raftctl.proto.etcd.MemberListResponse;
 import io.raftctl.proto.etcd.MemberPromoteResponse;
 import io.raftctl.proto.etcd.MemberRemoveResponse;
@@ -19,6 +20,8 @@ import io.raftctl.proto.etcd.MemberUpdateResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberAttributes;
@@ -49,7 +52,7 @@ public record ClusterMethods(
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
-        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), READ, (_, _) -> list()),
+        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), READ, this::list),
         change(
             ClusterGrpc.getMemberAddMethod(),
             (add, now) -> now.add(now.nextId(), add.getPeerURLsList(), add.getIsLearner()),
@@ -72,7 +75,16 @@ public record ClusterMethods(
             _ -> MemberPromoteResponse.newBuilder().addAllMembers(members()).build()));
   }
 
-  private MemberListResponse list() {
+  private MemberListResponse list(Caller caller, MemberListRequest request)
+      throws InterruptedException {
+    if (request.getLinearizable()) {
+      var _ =
+          Blocking.await(
+              leader.read(
+                  caller,
+                  (timeout, done, failed) -> served.node().state(timeout, done::complete, failed),
+                  null));
+    }
     attributes.refresh();
     return MemberListResponse.newBuilder()
         .setHeader(ids.header(0))

@@ -80,7 +80,8 @@ public final class EtcdLink implements LeaderLink {
                   LeaseGrpc.getLeaseRevokeMethod(),
                   LeaseRevokeRequest.newBuilder().setID(id).build())
               .thenApply(reply -> new Result.LeaseRevoke(reply.getHeader().getRevision()));
-      case Request.LeaseTimes _ -> throw new AssertionError("only a leader records times");
+      case Request.LeaseTimes _, Request.Settings _ ->
+          throw new AssertionError("only a leader writes it");
     };
   }
 

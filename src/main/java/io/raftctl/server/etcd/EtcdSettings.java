@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 /// @param requestBytesMax the largest write
 /// @param quotaBytes the size beyond which the store accepts only commands that do not increase it,
 ///   such as deletions and compactions
+/// @param historyBytes as in [io.raftctl.store.keyspace.Request.Settings]
 /// @param retention how much history the cluster keeps
 /// @param progressInterval how often idle watches report the newest revision, if their clients want
 ///   that
@@ -29,26 +30,21 @@ public record EtcdSettings(
     int operationsMax,
     int requestBytesMax,
     long quotaBytes,
+    long historyBytes,
     Retention retention,
     Duration progressInterval) {
   /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
   /// features by it.
-  public static final String VERSION = "3.4.23";
+  public static final String VERSION = "3.6.5";
+
+  /// The same for the whole cluster and for its files.
+  public static final String CLUSTER_VERSION = "3.6.0";
 
   /// The default limit of etcd for [#requestBytesMax].
   public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   /// The settings of a node with one address for clients and nodes.
-  public static final EtcdSettings DEFAULT =
-      new EtcdSettings(
-          List.of(),
-          List.of(),
-          MemberAttributes.NONE,
-          RequestRules.OPERATIONS_MAX,
-          REQUEST_BYTES_MAX,
-          Long.MAX_VALUE,
-          new Retention.Unlimited(),
-          Duration.ofMinutes(10));
+  public static final EtcdSettings DEFAULT = ofNode(0);
 
   /// The end of a URL whose port the system chooses.
   private static final Pattern ANY_PORT = Pattern.compile(":0/?$");
@@ -56,6 +52,20 @@ public record EtcdSettings(
   public EtcdSettings {
     clients = List.copyOf(clients);
     monitoring = List.copyOf(monitoring);
+  }
+
+  /// The default settings, with a limit of the history.
+  public static EtcdSettings ofNode(long historyBytes) {
+    return new EtcdSettings(
+        List.of(),
+        List.of(),
+        MemberAttributes.NONE,
+        RequestRules.OPERATIONS_MAX,
+        REQUEST_BYTES_MAX,
+        Long.MAX_VALUE,
+        historyBytes,
+        new Retention.Unlimited(),
+        Duration.ofMinutes(10));
   }
 
   /// The attributes of the node once it listens.

@@ -1,10 +1,14 @@
 package io.raftctl.server.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.StoreService;
@@ -14,39 +18,111 @@ import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Answers etcd's probe `GET /health`.
+/// Answers etcd's probes `/health`, `/livez` and `/readyz`. A check returns the reason of its
+/// failure, or an empty text.
 public record HealthProbe(ServedNode served, StoreService store, AdminService admin) {
   /// The time limit of a probe, as in etcd.
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
 
   private static final Request PROBE = Request.Range.count(KeyRange.key(Bytes.wrap(new byte[1])));
+  private static final String LATE = "etcdserver: request timed out";
 
-  /// Checks whether a leader answers, whether this node has caught up since its start, and whether
-  /// both have room. Probes that restart an unhealthy node exclude the last check, because a
-  /// restart makes no room.
-  public CompletableFuture<RouteResponse> probe(RouteRequest request, Caller caller) {
-    String excluded = request.query().getOrDefault("exclude", "");
-    boolean mayBeFull = List.of(excluded.split(",", -1)).contains("NOSPACE");
-    return Blocking.start(() -> isHealthy(mayBeFull))
-        .exceptionally(_ -> false)
-        .completeOnTimeout(false, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
-        .thenApply(ok -> RouteResponse.json(ok ? 200 : 503, "{\"health\":\"" + ok + "\"}"));
+  private enum Check {
+    DATA_CORRUPTION,
+    SERIALIZABLE_READ,
+    LINEARIZABLE_READ,
+    NON_LEARNER;
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
-  private boolean isHealthy(boolean mayBeFull) throws InterruptedException {
-    NodeId leader = served.node().status().leader();
-    if (leader == null || !served.node().hasCaughtUpOnce()) {
-      return false;
+  /// Checks whether a leader answers, whether this node has caught up since its start, and whether
+  /// both have room. Probes that restart an unhealthy node exclude the checks of the leader and of
+  /// the room, because a restart brings neither.
+  public CompletableFuture<RouteResponse> health(RouteRequest request, Caller caller) {
+    boolean mayBeFull = excluded(request).contains("NOSPACE");
+    boolean isLocal = "true".equals(request.query().get("serializable"));
+    return Blocking.start(() -> reasonOfHealth(mayBeFull, isLocal))
+        .exceptionally(_ -> "RANGE ERROR:" + LATE)
+        .completeOnTimeout("RANGE ERROR:" + LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+        .thenApply(
+            reason ->
+                RouteResponse.json(
+                    reason.isEmpty() ? 200 : 503,
+                    "{\"health\":\"%s\",\"reason\":\"%s\"}".formatted(reason.isEmpty(), reason)));
+  }
+
+  private String reasonOfHealth(boolean mayBeFull, boolean isLocal) {
+    NodeId leader = isLocal ? served.id() : served.node().status().leader();
+    if (leader == null) {
+      return "RAFT NO LEADER";
     }
-    CompletableFuture<Result> read =
-        store.execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class);
     if (!mayBeFull && (admin.isFull(served.id()) || admin.isFull(leader))) {
-      return false;
+      return "ALARM NOSPACE";
     }
-    var _ = Blocking.await(read);
-    return true;
+    String reason = reason(isLocal ? Check.SERIALIZABLE_READ : Check.LINEARIZABLE_READ);
+    return reason.isEmpty() ? "" : "RANGE ERROR:" + reason;
+  }
+
+  /// `/livez`, `/readyz`, and their single checks, such as `/readyz/non_learner`.
+  public RouteResponse checks(RouteRequest request, Caller caller) {
+    String[] path = request.path().split("/", 3);
+    List<Check> checks =
+        (path[1].equals("livez") ? List.of(Check.SERIALIZABLE_READ) : List.of(Check.values()))
+            .stream().filter(check -> path.length == 2 || check.word().equals(path[2])).toList();
+    if (checks.isEmpty()) {
+      throw RequestException.noRoute(request.route());
+    }
+    if (!request.route().startsWith("GET ")) {
+      return text(405, "Method Not Allowed\n").with("Allow", "GET");
+    }
+    StringBuilder lines = new StringBuilder();
+    boolean isWell = true;
+    for (Check check : checks) {
+      if (!excluded(request).contains(check.word())) {
+        String reason = reason(check);
+        isWell &= reason.isEmpty();
+        lines.append(
+            reason.isEmpty()
+                ? "[+]" + check.word() + " ok\n"
+                : "[-]" + check.word() + " failed: " + reason + "\n");
+      }
+    }
+    boolean isVerbose = request.query().containsKey("verbose");
+    return isWell ? text(200, (isVerbose ? lines : "") + "ok\n") : text(503, lines + "\n");
+  }
+
+  private String reason(Check check) {
+    NodeStatus now = served.node().status();
+    return switch (check) {
+      case DATA_CORRUPTION -> now.damage().any() ? now.damage().text() : "";
+      case SERIALIZABLE_READ -> served.node().halted() == null ? "" : "etcdserver: server stopped";
+      case LINEARIZABLE_READ -> now.leader() == null ? "etcdserver: no leader" : read();
+      case NON_LEARNER -> now.members().staysLearner(now.id()) ? "not supported for learner" : "";
+    };
+  }
+
+  private String read() {
+    return served.node().hasCaughtUpOnce()
+        ? store
+            .execute(Caller.NODE.withTimeout(PROBE_MAX), PROBE, Result.class)
+            .handle((_, failure) -> failure == null ? "" : LATE)
+            .completeOnTimeout(LATE, PROBE_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            .join()
+        : "the node has not caught up since its start";
+  }
+
+  private static List<String> excluded(RouteRequest request) {
+    return List.of(request.query().getOrDefault("exclude", "").split(",", -1));
+  }
+
+  private static RouteResponse text(int status, String text) {
+    return new RouteResponse(status, "text/plain; charset=utf-8", text.getBytes(UTF_8));
   }
 }

@@ -12,7 +12,10 @@ import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmResponse;
 import io.raftctl.proto.etcd.AlarmType;
+import io.raftctl.proto.etcd.AuthGrpc;
+import io.raftctl.proto.etcd.AuthStatusResponse;
 import io.raftctl.proto.etcd.DefragmentResponse;
+import io.raftctl.proto.etcd.DowngradeInfo;
 import io.raftctl.proto.etcd.HashKVRequest;
 import io.raftctl.proto.etcd.HashKVResponse;
 import io.raftctl.proto.etcd.HashResponse;
@@ -34,8 +37,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The methods that show and change the state of this node.
+///
+/// @param quotaBytes as in [EtcdSettings]
 public record MaintenanceMethods(
-    ServedNode served, StoreService store, AdminService admin, EtcdIds ids) {
+    ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long quotaBytes) {
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(4);
 
   /// A defragmentation has nothing to do: a node needs no more room than its keys and its log take.
@@ -53,12 +58,26 @@ public record MaintenanceMethods(
         RpcMethod.unary(MaintenanceGrpc.getMoveLeaderMethod(), OPERATE, this::moveLeader),
         new RpcMethod<>(
             MaintenanceGrpc.getSnapshotMethod(),
+            OPERATE,
+            (caller, client) -> SnapshotCall.open(store, caller, client)),
+        RpcMethod.unary(
+            AuthGrpc.getAuthStatusMethod(), READ, (_, _) -> completedFuture(authStatus())),
+        RpcMethod.unary(
+            AuthGrpc.getAuthenticateMethod(),
             READ,
             (_, _) -> {
-              throw Status.UNIMPLEMENTED
-                  .withDescription("Method etcdserverpb.Maintenance/Snapshot is unimplemented")
+              // After exactly this answer, clients with a password go on without one.
+              throw Status.FAILED_PRECONDITION
+                  .withDescription("etcdserver: authentication is not enabled")
                   .asRuntimeException();
             }));
+  }
+
+  private AuthStatusResponse authStatus() {
+    return AuthStatusResponse.newBuilder()
+        .setHeader(ids.header(store.localKeys().revision()))
+        .setAuthRevision(1)
+        .build();
   }
 
   private StatusResponse status() {
@@ -68,6 +87,9 @@ public record MaintenanceMethods(
         StatusResponse.newBuilder()
             .setHeader(ids.header(keys.revision()))
             .setVersion(EtcdSettings.VERSION)
+            .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
+            .setDbSizeQuota(Math.min(quotaBytes, Runtime.getRuntime().maxMemory() / 3 * 2))
             .setDbSize(keys.bytes())
             .setDbSizeInUse(keys.bytes())
             .setRaftIndex(now.commitIndex())
@@ -133,6 +155,7 @@ public record MaintenanceMethods(
     return HashKVResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
         .setHash(keys.hash(request.getRevision()))
+        .setHashRevision(request.getRevision() > 0 ? request.getRevision() : keys.revision())
         .setCompactRevision(keys.compactedRevision())
         .build();
   }

@@ -106,7 +106,11 @@ final class StoreReplies {
       case Result.Txn txn ->
           operation(
               ResponseOp.RESPONSE_TXN_FIELD_NUMBER, txn(ResponseHeader.getDefaultInstance(), txn));
-      case Result.Compact _, Result.LeaseGrant _, Result.LeaseRevoke _, Result.LeaseTimes _ ->
+      case Result.Compact _,
+          Result.LeaseGrant _,
+          Result.LeaseRevoke _,
+          Result.LeaseTimes _,
+          Result.Settings _ ->
           throw new AssertionError("no part of a transaction: " + result);
     };
   }

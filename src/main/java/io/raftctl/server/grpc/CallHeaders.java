@@ -32,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 /// | `raftctl-seq` | the number of the write in its session, from 1 |
 /// | `raftctl-passed-on` | another node has passed the call on |
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
+/// | `client-api-version` | the release of a client of etcd, such as `3.6` |
 /// | `hasleader` | see [LeaderRequirement] |
 public final class CallHeaders {
   private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
   private static final Metadata.Key<String> SESSION = text("raftctl-session");
   private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
   private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
+  private static final Metadata.Key<String> API_VERSION = text("client-api-version");
   private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
   private static final Metadata.Key<byte[]> PREFIX =
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -57,6 +59,12 @@ public final class CallHeaders {
         ShownCertificate.name(session),
         Credentials.token(headers.get(AUTHORIZATION)),
         session != null || isLocal);
+  }
+
+  /// Whether the client is one of etcd 3.5 or later.
+  static boolean isRecentEtcd(Metadata headers) {
+    String version = headers.get(API_VERSION);
+    return version != null && !version.startsWith("3.4");
   }
 
   static boolean requiresLeader(Metadata headers) {

@@ -16,6 +16,7 @@ import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
+import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -68,7 +69,7 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
                   CallHeaders.credentials(call, isForNodes ? new Metadata() : headers);
               var _ = access.admit(client, ClientRole.READ, Entrance.RAFTCTL);
             } catch (RequestException refusal) {
-              new Replies<>(call, Entrance.RAFTCTL).end(refusal);
+              new Replies<>(call, Entrance.RAFTCTL, headers).end(refusal);
               return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);
@@ -84,7 +85,7 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
 
   private <Q, A> ServerCall.Listener<Q> start(
       RpcMethod<Q, A> method, Entrance entrance, ServerCall<Q, A> call, Metadata headers) {
-    Replies<A> replies = new Replies<>(call, entrance);
+    Replies<A> replies = new Replies<>(call, entrance, headers);
     try {
       Credentials client = CallHeaders.credentials(call, headers);
       Caller caller =
@@ -162,11 +163,13 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
   private static final class Replies<A> implements ReplyStream<A> {
     private final ServerCall<?, A> call;
     private final Entrance entrance;
+    private final Metadata headers;
     private boolean hasHeaders;
     private volatile boolean hasEnded;
 
-    Replies(ServerCall<?, A> call, Entrance entrance) {
+    Replies(ServerCall<?, A> call, Entrance entrance, Metadata headers) {
       this.call = call;
+      this.headers = headers;
       this.entrance = entrance;
     }
 
@@ -203,8 +206,17 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
       } else {
         StatusRuntimeException error = GrpcProblems.encode(failure, entrance);
         call.close(
-            error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+            forClient(error.getStatus()),
+            Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
       }
+    }
+
+    /// A client asks another node only if a learner's refusal has the code of the client's release.
+    private Status forClient(Status status) {
+      String text = String.valueOf(status.getDescription());
+      return text.endsWith(Refusal.NOT_FOR_LEARNERS.text()) && CallHeaders.isRecentEtcd(headers)
+          ? Status.FAILED_PRECONDITION.withDescription(text)
+          : status;
     }
 
     synchronized void abandon() {

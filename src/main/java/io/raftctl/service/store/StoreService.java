@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// Answers typed requests to the store, on any node. Any thread may call, and no call waits.
 ///
@@ -87,6 +86,23 @@ public final class StoreService implements AutoCloseable {
     background.every(progressInterval, watches::reportProgress);
   }
 
+  /// Begins to keep the store within its limits whenever this node leads.
+  public void startUpkeep(StoreUpkeep.Limits limits, Consumer<String> log) {
+    new StoreUpkeep(store, limits, store.local()::quotaPermille, log).start(background);
+  }
+
+  /// The keys with all acknowledged writes. As in etcd, a node that has lost its leader gives its
+  /// own keys, so that a cluster without a quorum can be saved.
+  public CompletableFuture<KeySpace> keysForBackup(Caller caller) {
+    KeySpace own = node.status().leader() == null ? store.staleKeys() : null;
+    return own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
+  }
+
+  private CompletableFuture<KeySpace> currentKeys(Caller caller) {
+    return leader.read(
+        caller, (timeout, keys, failed) -> store.read(timeout, keys::complete, failed), null);
+  }
+
   public LeaseService leases() {
     return leases;
   }
@@ -133,16 +149,10 @@ public final class StoreService implements AutoCloseable {
       return newestRevision(caller)
           .thenApplyAsync(now -> type.cast(new Result.Range(now, List.of(), 0, false)), briefly);
     }
-    Supplier<CompletableFuture<KeySpace>> current =
-        () ->
-            leader.read(
-                caller,
-                (timeout, keys, failed) -> store.read(timeout, keys::complete, failed),
-                null);
     // Without revisions, the leader tells whether they are still to come.
     return (store.keySpace() == null
-            ? newestRevision(caller).thenCompose(_ -> current.get())
-            : current.get())
+            ? newestRevision(caller).thenCompose(_ -> currentKeys(caller))
+            : currentKeys(caller))
         .thenComposeAsync(
             keys -> selectWithMemory(caller, keys, request, type), executorFor(request));
   }

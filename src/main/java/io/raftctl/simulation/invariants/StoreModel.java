@@ -131,6 +131,7 @@ final class StoreModel {
             yield new Result.LeaseRevoke(now());
           }
           case Request.LeaseTimes _ -> new Result.LeaseTimes(revision);
+          case Request.Settings _ -> throw new AssertionError("simulated leaders set nothing");
         };
     commit();
     bytesMax = LONG_HISTORY_BYTES;

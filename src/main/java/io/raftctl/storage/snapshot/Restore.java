@@ -1,5 +1,6 @@
 package io.raftctl.storage.snapshot;
 
+import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.DataDirectory;
@@ -36,20 +37,41 @@ public final class Restore {
       InputStream source,
       String name)
       throws IOException {
-    LogOptions options = new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
     // If the source ends before its first byte, the directory must be unfinished, too.
     DataDirectory.reserve(disk, cluster, node);
     SnapshotReader reader = new SnapshotReader(source, name);
     requireOther(reader.header(), cluster, name);
+    return into(
+        disk,
+        cluster,
+        node,
+        incarnation,
+        changes,
+        reader.header().last(),
+        writer -> copy(reader, writer));
+  }
+
+  /// The same for a state that `body` writes.
+  ///
+  /// @param last the entry after which the log of the new cluster begins
+  public static Snapshot into(
+      Disk disk,
+      String cluster,
+      NodeId node,
+      long incarnation,
+      RestoreOptions changes,
+      EntryId last,
+      SnapshotStore.Body body)
+      throws IOException {
     Snapshot[] restored = new Snapshot[1];
     DataDirectory.create(
         disk,
         cluster,
         node,
         incarnation,
-        new DataDirectory.Origin(reader.header().last().index(), changes),
-        options,
-        _ -> restored[0] = copySnapshot(disk, cluster, reader));
+        new DataDirectory.Origin(last.index(), changes),
+        new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run),
+        _ -> restored[0] = SnapshotStore.open(disk, cluster).save(last, new byte[0], body));
     return restored[0];
   }
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class SnapshotDamagedException extends IOException {
   private static final long serialVersionUID = 1;
 
-  SnapshotDamagedException(String name, long position, String what) {
+  public SnapshotDamagedException(String name, long position, String what) {
     super("%s, byte %d: %s".formatted(name, position, what));
   }
 

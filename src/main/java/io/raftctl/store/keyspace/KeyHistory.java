@@ -169,6 +169,27 @@ record KeyHistory(
     return next;
   }
 
+  /// The revision at the end of the last gap, or [#first] if there is none.
+  long unbrokenSince() {
+    long since = first();
+    for (Chunk chunk : chunks()) {
+      since = skips(chunk.start()) ? chunk.start() : since;
+    }
+    return since;
+  }
+
+  /// A revision at which a compaction drops about half of the size.
+  long middle() {
+    long dropped = 0;
+    for (Chunk chunk : full.values()) {
+      dropped += chunk.bytes();
+      if (dropped > bytes / 2) {
+        return afterGaps(chunk.end() + 1);
+      }
+    }
+    return open.end();
+  }
+
   /// Whether the last write takes much memory.
   ///
   /// @param last its revision
@@ -186,14 +207,15 @@ record KeyHistory(
   /// Adds the events of the next revision.
   ///
   /// @param before all keys before these events, at the revision `last`
-  KeyHistory with(long last, KeyTree before, List<KeyChange> events) {
+  /// @param bytesMax as in [Request.Settings#historyBytes]
+  KeyHistory with(long last, KeyTree before, List<KeyChange> events, long bytesMax) {
     boolean begins = open.isFull();
     Chunk longer = (begins ? Chunk.startingAt(last) : open).with(events);
-    return withOpen(longer, begins).counting(last, before, events.size()).bounded();
+    return withOpen(longer, begins).counting(last, before, events.size()).bounded(bytesMax);
   }
 
-  private KeyHistory bounded() {
-    long max = isLong ? LONG_BYTES_MAX : SHORT_BYTES_MAX;
+  private KeyHistory bounded(long bytesMax) {
+    long max = bytesMax > 0 ? bytesMax : isLong ? LONG_BYTES_MAX : SHORT_BYTES_MAX;
     KeyHistory left = this;
     while (left.bytes > max && !left.full.isEmpty()) {
       long dropped = left.full.firstEntry().getValue().bytes();

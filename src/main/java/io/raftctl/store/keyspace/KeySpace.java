@@ -40,7 +40,8 @@ public final class KeySpace implements StateMachine.State {
           TreePMap.empty(),
           0,
           KeyHistory.startingAt(0),
-          UnrecordedWrite.NONE);
+          UnrecordedWrite.NONE,
+          Request.Settings.DEFAULT);
 
   private final long revision;
   private final long compacted;
@@ -52,15 +53,17 @@ public final class KeySpace implements StateMachine.State {
 
   private final KeyHistory history;
   private final UnrecordedWrite unrecorded;
+  private final Request.Settings settings;
 
-  KeySpace(
+  private KeySpace(
       long revision,
       long compacted,
       KeyTree pairs,
       TreePMap<Long, Lease> leases,
       long length,
       KeyHistory history,
-      UnrecordedWrite unrecorded) {
+      UnrecordedWrite unrecorded,
+      Request.Settings settings) {
     this.revision = revision;
     this.compacted = compacted;
     this.pairs = pairs;
@@ -68,6 +71,36 @@ public final class KeySpace implements StateMachine.State {
     this.length = length;
     this.history = history;
     this.unrecorded = unrecorded;
+    this.settings = settings;
+  }
+
+  /// A key space of stored parts, in linear time.
+  ///
+  /// @param leases without their keys
+  /// @throws IOException if the lease of a key is missing
+  static KeySpace of(
+      long revision,
+      long compacted,
+      KeyTree pairs,
+      TreePMap<Long, Lease> leases,
+      KeyHistory history,
+      Request.Settings settings)
+      throws IOException {
+    TreePMap<Long, Lease> attached = leases;
+    long length = 0;
+    for (KeyValue pair : pairs.in(KeyRange.ALL)) {
+      length += pair.length();
+      if (pair.lease() != 0) {
+        Lease lease = attached.get(pair.lease());
+        if (lease == null) {
+          throw new KeyImport.ContradictionException(
+              "a key is attached to a lease that does not exist");
+        }
+        attached = attached.plus(pair.lease(), lease.with(pair.key()));
+      }
+    }
+    return new KeySpace(
+        revision, compacted, pairs, attached, length, history, UnrecordedWrite.NONE, settings);
   }
 
   /// The same keys, with revisions from now on. Takes constant time.
@@ -79,7 +112,8 @@ public final class KeySpace implements StateMachine.State {
       return this;
     }
     long oldest = pairs.size() == 0 ? NOT_COMPACTED : 2;
-    return new KeySpace(1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded);
+    return new KeySpace(
+        1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded, settings);
   }
 
   /// The same keys at a much later revision. The revisions in between count as compacted, and the
@@ -90,7 +124,7 @@ public final class KeySpace implements StateMachine.State {
     assert hasRevisions() : "revisions begin before they are raised";
     long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
     return new KeySpace(
-        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded);
+        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded, settings);
   }
 
   /// The same keys, with the whole time for each lease. A restore may have lost renewals.
@@ -101,7 +135,7 @@ public final class KeySpace implements StateMachine.State {
         renewed = renewed.plus(lease.id(), lease.withRemaining(lease.ttlSeconds()));
       }
     }
-    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded);
+    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, settings);
   }
 
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
@@ -150,7 +184,36 @@ public final class KeySpace implements StateMachine.State {
   /// Whether the history may be as long as clients of etcd need it. This is so from the first
   /// request on.
   public boolean hasLongHistory() {
-    return history.isLong();
+    return history.isLong() || settings.historyBytes() > 0;
+  }
+
+  public Request.Settings settings() {
+    return settings;
+  }
+
+  /// The number of keys.
+  public int size() {
+    return pairs.size();
+  }
+
+  /// The part of [#bytes] that the history takes.
+  public long historyBytes() {
+    return history.bytes();
+  }
+
+  /// A revision at which a compaction frees about half of the history.
+  public long middleOfHistory() {
+    return Math.min(revision, history.middle());
+  }
+
+  /// The oldest revision that can be read, and after which no event is missing.
+  public long unbrokenSince() {
+    return Math.clamp(compacted, history.unbrokenSince(), revision);
+  }
+
+  /// The size of the events of one write beyond which the history does not take them.
+  long writeBytesMax() {
+    return Math.max(KeyHistory.LONG_BYTES_MAX, settings.historyBytes());
   }
 
   /// All leases by id.
@@ -183,6 +246,11 @@ public final class KeySpace implements StateMachine.State {
       KeySpace next = compact(at);
       return new Applied(next.withLongHistory(), new Result.Compact(revision));
     }
+    if (request instanceof Request.Settings next) {
+      return new Applied(
+          new KeySpace(revision, compacted, pairs, leases, length, history, unrecorded, next),
+          new Result.Settings(revision));
+    }
     Update update = new Update(this);
     return update.applied(update.run(request));
   }
@@ -190,7 +258,8 @@ public final class KeySpace implements StateMachine.State {
   KeySpace withLongHistory() {
     return history.isLong()
         ? this
-        : new KeySpace(revision, compacted, pairs, leases, length, history.asLong(), unrecorded);
+        : new KeySpace(
+            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, settings);
   }
 
   /// Runs the request of a text command. Unlike [#apply], it takes the empty key, needs no
@@ -248,7 +317,12 @@ public final class KeySpace implements StateMachine.State {
         Lease lease = leases.get(id);
         yield lease == null ? 0 : lease.keys().size();
       }
-      case Request.Put _, Request.Compact _, Request.LeaseGrant _, Request.LeaseTimes _ -> 1;
+      case Request.Put _,
+          Request.Compact _,
+          Request.LeaseGrant _,
+          Request.LeaseTimes _,
+          Request.Settings _ ->
+          1;
     };
   }
 
@@ -277,7 +351,7 @@ public final class KeySpace implements StateMachine.State {
   }
 
   /// The keys of a range at a revision; 0 or below for the newest.
-  Collection<KeyValue> at(long wanted, KeyRange range) throws StoreException {
+  public Collection<KeyValue> at(long wanted, KeyRange range) throws StoreException {
     if (wanted <= 0) {
       return pairs.in(range);
     }
@@ -321,12 +395,12 @@ public final class KeySpace implements StateMachine.State {
     }
     if (dropsLastWrite) {
       KeyHistory none = KeyHistory.startingAt(revision);
-      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded);
+      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded, settings);
     }
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
     long first = history.skips(at) ? at : at - 1;
     KeyHistory left = first > history.first() ? history.since(first) : history;
-    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded);
+    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, settings);
   }
 
   /// The key space after a write.
@@ -334,13 +408,15 @@ public final class KeySpace implements StateMachine.State {
   /// @param growth the change of the length of all keys and values
   KeySpace next(KeyTree now, TreePMap<Long, Lease> held, long growth, List<KeyChange> events) {
     if (events.isEmpty() || !hasRevisions()) {
-      return new KeySpace(revision, compacted, now, held, length + growth, history, unrecorded);
+      return new KeySpace(
+          revision, compacted, now, held, length + growth, history, unrecorded, settings);
     }
-    KeyHistory longer = history.with(revision, pairs, events);
+    KeyHistory longer = history.with(revision, pairs, events, settings.historyBytes());
     // The revision before this write remains readable, as after a compaction.
     long oldest =
         longer.first() > history.first() ? Math.min(longer.first() + 1, revision) : compacted;
-    return new KeySpace(revision + 1, oldest, now, held, length + growth, longer, unrecorded);
+    return new KeySpace(
+        revision + 1, oldest, now, held, length + growth, longer, unrecorded, settings);
   }
 
   /// The key space after a write whose events need more memory than a whole history may take. It is
@@ -355,7 +431,8 @@ public final class KeySpace implements StateMachine.State {
     long next = revision + 1;
     KeyHistory none = KeyHistory.startingAt(next);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);
-    return new KeySpace(next, next, now, held, length + growth, none, write).withLongHistory();
+    return new KeySpace(next, next, now, held, length + growth, none, write, settings)
+        .withLongHistory();
   }
 
   /// The next events from a revision on, in order. A revision is never split. The list may end

@@ -17,7 +17,8 @@ import org.pcollections.TreePMap;
 /// all events since then. [FieldFormat] has the common parts.
 ///
 /// ```
-/// state   version (1 byte)  compacted (8)  number of leases (8)  lease …, ids ascending
+/// state   version (1 byte)  in version 4: historyBytes (8)  isAtQuota (1)
+///         compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
@@ -26,7 +27,7 @@ import org.pcollections.TreePMap;
 /// ```
 ///
 /// The chunks are kept as they are, because they decide which revisions are dropped next. In
-/// version 2, each chunk begins where the previous one ends. In version 3 it may begin later.
+/// version 2, each chunk begins where the previous one ends. From version 3 on it may begin later.
 ///
 /// Until the store records revisions, the format is version 1, that of release 0.1.0: version (1
 /// byte), number of keys (8), then key (bytes) and value (bytes) of each, in the order of
@@ -37,6 +38,9 @@ public final class KeySpaceFormat {
 
   /// The version of a state whose history has revisions that a restore has skipped.
   static final int WITH_GAPS = 3;
+
+  /// The version of a state whose settings are not the default ones.
+  static final int WITH_SETTINGS = 4;
 
   private static final long END = -1;
 
@@ -62,7 +66,13 @@ public final class KeySpaceFormat {
   }
 
   private static void writeHistory(KeySpace space, DataOutputStream out) throws IOException {
-    out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
+    if (space.settings().equals(Request.Settings.DEFAULT)) {
+      out.writeByte(space.history().hasGaps() ? WITH_GAPS : VERSION);
+    } else {
+      out.writeByte(WITH_SETTINGS);
+      out.writeLong(space.settings().historyBytes());
+      out.writeBoolean(space.settings().isAtQuota());
+    }
     out.writeLong(space.compactedRevision());
     out.writeLong(space.leases().size());
     for (Lease lease : space.leases().values()) {
@@ -110,13 +120,13 @@ public final class KeySpaceFormat {
   public static KeySpace read(InputStream written) throws IOException {
     DataInputStream in = new DataInputStream(written);
     int version = in.readUnsignedByte();
-    if (version == VERSION || version == WITH_GAPS) {
+    if (version >= VERSION && version <= WITH_SETTINGS) {
       return readHistory(in, version);
     }
     if (version != WITHOUT_REVISIONS) {
       throw new IOException(
           "the store's state has the version %d, and this raftctl knows versions up to %d"
-              .formatted(version, WITH_GAPS));
+              .formatted(version, WITH_SETTINGS));
     }
     KeySpace space = KeySpace.EMPTY;
     for (long left = in.readLong(); left > 0; left--) {
@@ -126,6 +136,10 @@ public final class KeySpaceFormat {
   }
 
   private static KeySpace readHistory(DataInputStream in, int version) throws IOException {
+    Request.Settings settings =
+        version == WITH_SETTINGS
+            ? new Request.Settings(in.readLong(), in.readBoolean())
+            : Request.Settings.DEFAULT;
     long compacted = in.readLong();
     TreePMap<Long, Lease> leases = TreePMap.empty();
     for (long left = in.readLong(); left > 0; left--) {
@@ -143,7 +157,7 @@ public final class KeySpaceFormat {
       require(
           revision == 0
               ? start > 0
-              : start == revision || (version == WITH_GAPS && start > revision));
+              : start == revision || (version >= WITH_GAPS && start > revision));
       history = history.withOpen(Chunk.startingAt(start), revision != 0);
       revision = start;
       KeyTree keys = pairs;
@@ -163,15 +177,14 @@ public final class KeySpaceFormat {
           history.withOpen(history.open().with(events), false).counting(start, keys, events.size());
     }
     require(revision != 0);
-    return new KeySpace(
+    return KeySpace.of(
         revision,
         // The snapshot may name the revision after the newest one, which has the same meaning.
         revision > 1 ? Math.min(compacted, revision) : compacted,
         pairs,
-        attached(leases, pairs),
-        pairs.in(KeyRange.ALL).stream().mapToLong(KeyValue::length).sum(),
+        leases,
         isLong ? history.asLong() : history,
-        UnrecordedWrite.NONE);
+        settings);
   }
 
   private static KeyTree readKeys(DataInputStream in) throws IOException {
@@ -195,20 +208,5 @@ public final class KeySpaceFormat {
     }
     Bytes value = FieldFormat.bytes(in);
     return KeyValue.put(old, key, value, revision, (flags & LEASED) != 0 ? in.readLong() : 0);
-  }
-
-  private static TreePMap<Long, Lease> attached(TreePMap<Long, Lease> leases, KeyTree pairs)
-      throws IOException {
-    TreePMap<Long, Lease> attached = leases;
-    for (KeyValue pair : pairs.in(KeyRange.ALL)) {
-      if (pair.lease() != 0) {
-        Lease lease = attached.get(pair.lease());
-        if (lease == null) {
-          throw new IOException("a key is attached to a lease that does not exist");
-        }
-        attached = attached.plus(pair.lease(), lease.with(pair.key()));
-      }
-    }
-    return attached;
   }
 }

@@ -20,7 +20,7 @@ public sealed interface Request {
               && txn.success().stream().allMatch(operation -> operation.usesOnly(prefix))
               && txn.failure().stream().allMatch(operation -> operation.usesOnly(prefix));
       case LeaseGrant _ -> true;
-      case Compact _, LeaseRevoke _, LeaseTimes _ -> prefix.isEmpty();
+      case Compact _, LeaseRevoke _, LeaseTimes _, Settings _ -> prefix.isEmpty();
     };
   }
 
@@ -32,7 +32,13 @@ public sealed interface Request {
           Stream.concat(txn.success().stream(), txn.failure().stream())
               .flatMap(operation -> operation.attachedLeases().stream())
               .toList();
-      case Range _, DeleteRange _, Compact _, LeaseGrant _, LeaseRevoke _, LeaseTimes _ ->
+      case Range _,
+          DeleteRange _,
+          Compact _,
+          LeaseGrant _,
+          LeaseRevoke _,
+          LeaseTimes _,
+          Settings _ ->
           List.of();
     };
   }
@@ -187,6 +193,16 @@ public sealed interface Request {
   /// Records the remaining times of leases, for the next leader. Leases that have ended are
   /// ignored.
   record LeaseTimes(List<RemainingTime> leases) implements Request {}
+
+  /// Replaces the settings of the store. Only a leader writes this, once all members understand the
+  /// formats of release 0.3.0.
+  ///
+  /// @param historyBytes the size beyond which the store drops its oldest history; 0 for the limits
+  ///   of [KeyHistory]
+  /// @param isAtQuota whether the alarm of the quota is raised
+  record Settings(long historyBytes, boolean isAtQuota) implements Request {
+    public static final Settings DEFAULT = new Settings(0, false);
+  }
 
   /// @param seconds the time until the lease ends, unless it is renewed
   record RemainingTime(long lease, long seconds) {}

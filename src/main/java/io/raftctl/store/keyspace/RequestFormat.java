@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 /// 6 grant      id (8)  ttlSeconds (8)
 /// 7 revoke     id (8)
 /// 8 times      leases (list of lease (8) and seconds (8))
+/// 9 settings   historyBytes (8)  isAtQuota (1)
 /// keys         start (bytes)  end (bytes)
 /// compare      keys  target (1)  relation (1)  number (8)  value (bytes)
 /// flags        bits in the order of the record's fields, the lowest first
@@ -40,6 +41,7 @@ public final class RequestFormat {
   private static final byte GRANT = 6;
   private static final byte REVOKE = 7;
   private static final byte TIMES = 8;
+  private static final byte SETTINGS = 9;
 
   /// The deepest nesting of transactions. Each level needs some stack of the applying thread.
   static final int DEPTH_MAX = 128;
@@ -101,6 +103,11 @@ public final class RequestFormat {
         out.writeByte(TIMES);
         FieldFormat.write(times.leases(), out, RequestFormat::write);
       }
+      case Request.Settings(long historyBytes, boolean isAtQuota) -> {
+        out.writeByte(SETTINGS);
+        out.writeLong(historyBytes);
+        out.writeBoolean(isAtQuota);
+      }
     }
   }
 
@@ -148,10 +155,10 @@ public final class RequestFormat {
   }
 
   /// Whether a request is accepted when memory is short: it deletes keys or history, it records the
-  /// times of leases, or it is a transaction without puts.
+  /// times of leases or settings, or it is a transaction without puts.
   public static boolean frees(byte[] command) {
     return switch (kind(command)) {
-      case DELETE, COMPACT, REVOKE, TIMES -> true;
+      case DELETE, COMPACT, REVOKE, TIMES, SETTINGS -> true;
       case TXN -> {
         try {
           yield decode(command) instanceof Request.Txn txn && !txn.puts();
@@ -219,6 +226,7 @@ public final class RequestFormat {
       case TIMES ->
           new Request.LeaseTimes(
               FieldFormat.list(in, it -> new Request.RemainingTime(it.readLong(), it.readLong())));
+      case SETTINGS -> new Request.Settings(in.readLong(), in.readBoolean());
       default -> throw new IOException("it has the unknown kind " + kind);
     };
   }

@@ -58,7 +58,8 @@ public final class RequestRules {
       case Request.Compact _,
           Request.LeaseGrant _,
           Request.LeaseRevoke _,
-          Request.LeaseTimes _ -> {}
+          Request.LeaseTimes _,
+          Request.Settings _ -> {}
     }
   }
 

@@ -42,7 +42,7 @@ public sealed interface Result extends Reply.Typed {
       case DeleteRange delete -> bytes(delete.previous());
       case Put put -> put.previous() == null ? 0 : bytes(List.of(put.previous()));
       case Txn txn -> txn.results().stream().mapToLong(Result::bytes).sum();
-      case Compact _, LeaseGrant _, LeaseRevoke _, LeaseTimes _ -> 0;
+      case Compact _, LeaseGrant _, LeaseRevoke _, LeaseTimes _, Settings _ -> 0;
     };
   }
 
@@ -71,4 +71,6 @@ public sealed interface Result extends Reply.Typed {
   record LeaseRevoke(long revision) implements Result {}
 
   record LeaseTimes(long revision) implements Result {}
+
+  record Settings(long revision) implements Result {}
 }

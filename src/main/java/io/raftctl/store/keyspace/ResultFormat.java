@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// 6 grant    revision (8)  id (8)  ttlSeconds (8)
 /// 7 revoke   revision (8)
 /// 8 times    revision (8)
+/// 9 settings revision (8)
 /// ```
 public final class ResultFormat {
   private static final byte VERSION = 1;
@@ -41,6 +42,7 @@ public final class ResultFormat {
   private static final byte GRANT = 6;
   private static final byte REVOKE = 7;
   private static final byte TIMES = 8;
+  private static final byte SETTINGS = 9;
 
   /// The length of the longest result without a list, that of a grant.
   private static final int HEAD_BYTES = 2 + 3 * Long.BYTES;
@@ -103,6 +105,7 @@ public final class ResultFormat {
       }
       case Result.LeaseRevoke revoke -> begin(REVOKE, revoke, out);
       case Result.LeaseTimes times -> begin(TIMES, times, out);
+      case Result.Settings settings -> begin(SETTINGS, settings, out);
     }
   }
 
@@ -180,6 +183,7 @@ public final class ResultFormat {
       case GRANT -> new Result.LeaseGrant(revision, in.readLong(), in.readLong());
       case REVOKE -> new Result.LeaseRevoke(revision);
       case TIMES -> new Result.LeaseTimes(revision);
+      case SETTINGS -> new Result.Settings(revision);
       default -> throw new IOException("it has the unknown kind " + kind);
     };
   }

@@ -13,9 +13,14 @@ import org.pcollections.TreePMap;
 /// One write while it runs. All of its changes get the same revision. If it fails, it is dropped,
 /// and the key space before it remains.
 final class Update {
+  /// The most events of one write in the history. Only a history without a limit gets near it.
+  private static final int EVENTS_MAX = 500_000;
+
   private final KeySpace before;
 
-  /// Empty if the events of this write need more memory than a whole history may take.
+  /// Whether the events of this write are too many for the history. `events` is empty then.
+  private boolean isUnrecorded;
+
   private final List<KeyChange> events = new ArrayList<>(1);
 
   /// The memory of all events of this write, also of those that are not kept; 0 if there are none.
@@ -39,7 +44,7 @@ final class Update {
   }
 
   KeySpace next() {
-    return eventBytes > KeyHistory.LONG_BYTES_MAX
+    return isUnrecorded
         ? before.nextWithoutHistory(pairs, leases, growth, firstKey, lastKey)
         : before.next(pairs, leases, growth, events);
   }
@@ -79,7 +84,7 @@ final class Update {
       case Request.LeaseGrant grant -> grant(grant);
       case Request.LeaseRevoke revoke -> revoke(revoke.id());
       case Request.LeaseTimes times -> record(times);
-      case Request.Compact _ -> throw new AssertionError("a compaction changes no keys");
+      case Request.Compact _, Request.Settings _ -> throw new AssertionError("it changes no keys");
     };
   }
 
@@ -166,10 +171,11 @@ final class Update {
     firstKey = isFirst || key.compareTo(firstKey) < 0 ? key : firstKey;
     lastKey = isFirst || key.compareTo(lastKey) > 0 ? key : lastKey;
     eventBytes += KeyHistory.bytes(event);
-    if (eventBytes <= KeyHistory.LONG_BYTES_MAX) {
-      events.add(event);
-    } else {
+    isUnrecorded |= eventBytes > before.writeBytesMax() || events.size() == EVENTS_MAX;
+    if (isUnrecorded) {
       events.clear();
+    } else {
+      events.add(event);
     }
   }
 

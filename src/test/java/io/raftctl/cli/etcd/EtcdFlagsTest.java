@@ -53,8 +53,8 @@ class EtcdFlagsTest {
     EtcdFlags flags = new EtcdFlags(new Syntax());
 
     Map<String, String> env = Map.of("ETCD_NAME", "variable", "ETCD_DATA_DIR", "");
-    assertThat(flags.values(env).text("name", "")).isEqualTo("variable");
-    assertThat(flags.values(env).has("data-dir")).isFalse();
+    assertThat(flags.values(env, Path.of(""), _ -> {}).text("name", "")).isEqualTo("variable");
+    assertThat(flags.values(env, Path.of(""), _ -> {}).has("data-dir")).isFalse();
     Run run = run(Map.of("ETCD_HEARTBEAT_INTERVAL", "x"), "etcd", "--heartbeat-interval=y");
     assertThat(run.err()).startsWith("raftctl: --heartbeat-interval: 'y' is not a whole number");
     run = run(Map.of("ETCD_HEARTBEAT_INTERVAL", "x"), "etcd");
@@ -67,6 +67,26 @@ class EtcdFlagsTest {
             FLAGS.unknownVariables(
                 Map.of("ETCD_NAME", "a", "ETCD_UNSUPPORTED_ARCH", "arm64", "ETCD_PORT", "1")))
         .containsExactly("ETCD_PORT");
+  }
+
+  @Test
+  void flagsOfKubeadmAndOfLaterReleasesAreKnown() {
+    assertThat(
+            FLAGS.normalized(
+                List.of(
+                    "--feature-gates=InitialCorruptCheck=true",
+                    "--watch-progress-notify-interval",
+                    "5s",
+                    "--memory-mlock",
+                    "--experimental-memory-mlock",
+                    "--corrupt-check-time",
+                    "1h")))
+        .containsExactly(
+            "--feature-gates=InitialCorruptCheck=true",
+            "--watch-progress-notify-interval=5s",
+            "--memory-mlock=true",
+            "--experimental-memory-mlock=true",
+            "--corrupt-check-time=1h");
   }
 
   @Test
@@ -152,7 +172,7 @@ class EtcdFlagsTest {
 
   @Test
   void versionIsThatOfEtcd() {
-    assertThat(run(Map.of(), "etcd", "-version").out()).startsWith("etcd Version: 3.4.23\n");
+    assertThat(run(Map.of(), "etcd", "-version").out()).startsWith("etcd Version: 3.6.5\n");
   }
 
   /// The help of the real etcd lists most of its flags.

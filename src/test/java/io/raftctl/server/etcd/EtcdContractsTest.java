@@ -38,6 +38,11 @@ class EtcdContractsTest {
   private static final Set<String> PACKAGES =
       Set.of("etcdserverpb", "mvccpb", "v3lockpb", "v3electionpb");
 
+  /// The number of the first field that release 3.5 or 3.6 has added, by message.
+  private static final Map<String, Integer> LATER_FIELDS =
+      Map.of(
+          "MemberListRequest", 1, "StatusResponse", 11, "HashKVResponse", 4, "SnapshotResponse", 4);
+
   private static final List<FileDescriptor> OURS =
       List.of(
           ResponseHeader.getDescriptor().getFile(),
@@ -63,11 +68,21 @@ class EtcdContractsTest {
     OURS.forEach(file -> describe(file.toProto(), ours));
 
     assertThat(ours).hasSizeGreaterThan(60);
+    // The program may be of release 3.4.
+    for (Map<String, Set<String>> all : List.of(ours, theirs)) {
+      all.remove("etcdserverpb.DowngradeInfo");
+      LATER_FIELDS.forEach(
+          (message, first) ->
+              all.get("etcdserverpb." + message)
+                  .removeIf(field -> Integer.parseInt(field.split(" ", 2)[0]) >= first));
+    }
     assertThat(theirs).containsAllEntriesOf(ours);
     Set<String> services = new TreeSet<>(theirs.keySet());
     services.removeIf(name -> !name.startsWith("service "));
     services.removeAll(ours.keySet());
-    assertThat(services).as("services that raftctl does not know").containsExactly("service Auth");
+    assertThat(services)
+        .as("services that raftctl does not serve in full")
+        .containsExactly("service Auth");
   }
 
   private static boolean startsWithGzip(byte[] program, int at) {

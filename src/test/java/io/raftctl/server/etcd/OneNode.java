@@ -76,7 +76,8 @@ final class OneNode implements AutoCloseable {
             store,
             () -> MemberAttributes.NONE);
     peers = new PeerAdmin(served, io);
-    services = new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io);
+    services =
+        new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});
     grpc = services.grpc(new AccessControl(node, false, _ -> {}), null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmType;
@@ -117,6 +119,12 @@ class OneNodeTest {
     assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isOne();
     String refusal = "UNAVAILABLE: etcdserver: rpc not supported for learner";
     assertThatThrownBy(() -> node.range(get)).hasMessage(refusal);
+    Metadata recent = new Metadata();
+    recent.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
+    assertThatThrownBy(
+            () ->
+                node.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(recent)).range(get))
+        .hasMessage(refusal.replace("UNAVAILABLE", "FAILED_PRECONDITION"));
     assertThatThrownBy(() -> WatchGrpc.newBlockingV2Stub(one.channel).watch().read())
         .hasMessage(refusal);
   }
@@ -507,7 +515,8 @@ class OneNodeTest {
 
   private int health(Map<String, String> query) throws Exception {
     return new HealthProbe(one.served, one.services.store(), one.services.admin())
-        .probe(request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
+        .health(
+            request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
         .get(30, TimeUnit.SECONDS)
         .status();
   }

@@ -40,6 +40,7 @@ class QuotaAlarmTest {
           128,
           EtcdSettings.REQUEST_BYTES_MAX,
           100_000,
+          0,
           new Retention.Unlimited(),
           Duration.ofMinutes(10));
 

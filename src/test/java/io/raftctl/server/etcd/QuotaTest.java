@@ -39,6 +39,7 @@ class QuotaTest {
                 standard.operationsMax(),
                 standard.requestBytesMax(),
                 QUOTA_BYTES,
+                0,
                 standard.retention(),
                 standard.progressInterval()));
   }

@@ -74,7 +74,8 @@ final class EtcdKeySpace implements AutoCloseable {
                 kv.compact(CompactionRequest.newBuilder().setRevision(revision).build())
                     .getHeader()
                     .getRevision());
-        case Request.LeaseTimes _ -> throw new AssertionError("clients do not record times");
+        case Request.LeaseTimes _, Request.Settings _ ->
+            throw new AssertionError("no client sends it");
         case Request.LeaseGrant(long id, long ttl) -> {
           LeaseGrantResponse reply =
               leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
 /// Requests on few keys, so that many requests use the same key. Some requests are invalid.
-final class RandomRequests {
+public final class RandomRequests {
   private static final List<Bytes> KEYS =
       List.of(
           Bytes.of("a"),
@@ -27,7 +27,7 @@ final class RandomRequests {
   /// etcd crashes if a transaction deletes such a range and then keeps the value of a deleted key.
   private boolean keeps;
 
-  RandomRequests(long seed) {
+  public RandomRequests(long seed) {
     this.random = new SplittableRandom(seed);
   }
 
@@ -142,7 +142,7 @@ final class RandomRequests {
   }
 
   /// @param newest the revision before the request
-  Request next(long newest) {
+  public Request next(long newest) {
     keeps = random.nextBoolean();
     return switch (random.nextInt(40)) {
       case 0 -> new Request.Compact(newest - random.nextLong(20));

@@ -70,6 +70,7 @@ class RequestFormatTest {
                 + " 00000001 04 00000000 00000000 00000000"),
         Arguments.of(new Request.Compact(6), "05 0000000000000006"),
         Arguments.of(new Request.LeaseGrant(7, 60), "06 0000000000000007 000000000000003c"),
+        Arguments.of(new Request.Settings(5, true), "09 0000000000000005 01"),
         Arguments.of(new Request.LeaseRevoke(7), "07 0000000000000007"),
         Arguments.of(
             new Request.LeaseTimes(List.of(new Request.RemainingTime(7, 30))),
@@ -108,6 +109,7 @@ class RequestFormatTest {
             new Result.LeaseGrant(9, 7, 60),
             "06 0000000000000009 0000000000000007 000000000000003c"),
         Arguments.of(new Result.LeaseRevoke(9), "07 0000000000000009"),
+        Arguments.of(new Result.Settings(9), "09 0000000000000009"),
         Arguments.of(new Result.LeaseTimes(9), "08 0000000000000009"));
   }
 

@@ -49,6 +49,8 @@ public final class JsonGateway {
           Map.entry("/v3/maintenance/hash", "etcdserverpb.Maintenance/Hash"),
           Map.entry("/v3/maintenance/snapshot", "etcdserverpb.Maintenance/Snapshot"),
           Map.entry("/v3/maintenance/transfer-leadership", "etcdserverpb.Maintenance/MoveLeader"),
+          Map.entry("/v3/auth/status", "etcdserverpb.Auth/AuthStatus"),
+          Map.entry("/v3/auth/authenticate", "etcdserverpb.Auth/Authenticate"),
           Map.entry("/v3/lock/lock", "v3lockpb.Lock/Lock"),
           Map.entry("/v3/lock/unlock", "v3lockpb.Lock/Unlock"),
           Map.entry("/v3/election/campaign", "v3electionpb.Election/Campaign"),
@@ -72,10 +74,10 @@ public final class JsonGateway {
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
   public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller reader) {
     String path = request.path().replaceFirst("^/v3beta/", "/v3/");
-    if (path.startsWith("/v3/auth/")) {
+    String name = METHODS.get(path);
+    if (name == null && path.startsWith("/v3/auth/")) {
       return CompletableFuture.completedFuture(JsonErrors.response(NO_USERS));
     }
-    String name = METHODS.get(path);
     if (name == null) {
       throw RequestException.noRoute(request.route());
     }

@@ -1,0 +1,97 @@
+package io.raftctl.cli.snapshot;
+
+import io.raftctl.node.snapshot.AppliedState;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.server.etcd.file.EtcdSnapshot;
+import io.raftctl.statemachine.session.SessionLimits;
+import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.statemachine.session.SessionTable;
+import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.RestoreOptions;
+import io.raftctl.storage.snapshot.Restore;
+import io.raftctl.storage.snapshot.SnapshotFormat;
+import io.raftctl.storage.snapshot.SnapshotReader;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeySpaceFormat;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/// Converts between the snapshots of etcd and those of raftctl. The keys pass through memory.
+public final class EtcdSnapshots {
+  /// The log of a cluster that begins with the keys of etcd continues after this entry.
+  private static final EntryId LAST = new EntryId(1, 1);
+
+  private EtcdSnapshots() {}
+
+  /// Reads a snapshot if it is one of etcd. Otherwise returns null, and leaves `input` at its
+  /// start.
+  ///
+  /// @param file the file of `input`; null for a stream, which is copied to a temporary file
+  static EtcdSnapshot.@Nullable Content read(
+      BufferedInputStream input, @Nullable Path file, String name) throws IOException {
+    input.mark(EtcdSnapshot.START_BYTES);
+    byte[] start = input.readNBytes(EtcdSnapshot.START_BYTES);
+    input.reset();
+    if (!EtcdSnapshot.beginsWith(start)) {
+      return null;
+    }
+    if (file != null && Files.isRegularFile(file)) {
+      return EtcdSnapshot.read(file, name);
+    }
+    Path copy = Files.createTempFile("raftctl-snapshot-", null);
+    try {
+      try (OutputStream out = Files.newOutputStream(copy, StandardOpenOption.WRITE)) {
+        input.transferTo(out);
+      }
+      return EtcdSnapshot.read(copy, name);
+    } finally {
+      Files.delete(copy);
+    }
+  }
+
+  /// Creates the directory of one node with these keys.
+  public static Snapshot into(
+      Path target, String cluster, NodeId id, RestoreOptions changes, KeySpace keys)
+      throws IOException {
+    var state =
+        new SessionMachine.State(keys, new SessionTable(SessionLimits.DEFAULT), TokenTable.EMPTY);
+    try (FileDisk disk = FileDisk.open(target)) {
+      long incarnation = NodeIncarnation.draw(new SplittableRandom());
+      return Restore.into(
+          disk,
+          cluster,
+          id,
+          incarnation,
+          changes,
+          LAST,
+          new AppliedState(LAST, new byte[0], state)::write);
+    }
+  }
+
+  /// Writes the keys and leases of a snapshot of raftctl as one of etcd.
+  ///
+  /// @return the snapshot that was read, with the size of the one that was written
+  static Snapshot convert(SnapshotReader reader, OutputStream target) throws IOException {
+    KeySpace[] keys = {KeySpace.EMPTY};
+    Snapshot read =
+        reader.sections(
+            (number, section) -> {
+              if (number == SnapshotFormat.STATE) {
+                keys[0] = KeySpaceFormat.read(section);
+              }
+            });
+    EtcdSnapshot converted = new EtcdSnapshot(keys[0].withRevisions());
+    target.write(converted.writeDatabase(target));
+    return new Snapshot(read.last(), converted.databaseBytes() + EtcdSnapshot.HASH_BYTES, 0);
+  }
+}

@@ -1,0 +1,292 @@
+package io.raftctl.server.etcd.file;
+
+import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftctl.proto.etcd.StoredLease;
+import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.keyspace.KeyImport;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.keyspace.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A key space as a snapshot of etcd: a database in [BoltFormat], followed by its SHA-256.
+///
+/// | bucket | key | value |
+/// |---|---|---|
+/// | `key` | revision (8) `_` position (8), then `t` if deleted | `mvccpb.KeyValue` |
+/// | `lease` | id (8) | [StoredLease] |
+/// | `meta` | `finishedCompactRev`, `scheduledCompactRev` | a revision, as in `key` |
+/// | `auth` | `authEnabled` | 1 or 0 |
+///
+/// These numbers are big-endian. The members and alarms are not read, and are written empty.
+public final class EtcdSnapshot {
+  public static final int HASH_BYTES = 32;
+
+  /// The first bytes that show whether a file is a database of etcd.
+  public static final int START_BYTES = BoltFormat.PAGE_HEAD + Integer.BYTES;
+
+  private static final int REVISION_BYTES = 17;
+  private static final List<String> COMPACTIONS =
+      List.of("finishedCompactRev", "scheduledCompactRev");
+  private static final List<String> EMPTY =
+      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+
+  private final KeySpace keys;
+
+  /// The history begins at this revision.
+  private final long start;
+
+  /// The keys at `start`, in the order of their revisions.
+  private final KeyValue[] oldest;
+
+  private final BoltWriter database;
+
+  /// Prepares a snapshot, in a time that grows with the data.
+  public EtcdSnapshot(KeySpace keys) throws IOException {
+    this.keys = keys;
+    this.start = keys.unbrokenSince();
+    try {
+      this.oldest = keys.at(start, KeyRange.ALL).toArray(KeyValue[]::new);
+    } catch (StoreException e) {
+      throw new AssertionError("the history has its own start", e);
+    }
+    Arrays.sort(oldest, Comparator.comparingLong(KeyValue::modRevision));
+    SortedMap<String, BoltWriter.Bucket> buckets = new TreeMap<>();
+    EMPTY.forEach(name -> buckets.put(name, _ -> {}));
+    buckets.put("key", this::addKeys);
+    buckets.put("lease", this::addLeases);
+    buckets.put("meta", this::addCompaction);
+    this.database = new BoltWriter(buckets);
+  }
+
+  /// The size without the hash.
+  public long databaseBytes() {
+    return database.bytes();
+  }
+
+  /// Writes the database.
+  ///
+  /// @return the hash, which must follow it
+  public byte[] writeDatabase(OutputStream target) throws IOException {
+    MessageDigest hash = sha256();
+    database.writeTo(new DigestOutputStream(target, hash));
+    return hash.digest();
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError("every Java has SHA-256", e);
+    }
+  }
+
+  private void addKeys(BoltWriter.Tree tree) throws IOException {
+    long number = 0;
+    for (int at = 0; at < oldest.length; at++) {
+      number = at > 0 && oldest[at - 1].modRevision() == oldest[at].modRevision() ? number + 1 : 0;
+      add(oldest[at], number, tree);
+    }
+    for (long revision = start; revision < keys.revision(); ) {
+      for (KeyChange event : eventsAfter(revision)) {
+        number = event.revision() == revision ? number + 1 : 0;
+        revision = event.revision();
+        add(event.pair(), number, tree);
+      }
+    }
+  }
+
+  private List<KeyChange> eventsAfter(long revision) {
+    try {
+      return keys.events(revision + 1);
+    } catch (StoreException e) {
+      throw new AssertionError("the history has no gap after its start", e);
+    }
+  }
+
+  private static void add(KeyValue pair, long number, BoltWriter.Tree tree) throws IOException {
+    byte[] key = revision(pair.modRevision(), number);
+    var row = io.raftctl.proto.etcd.KeyValue.newBuilder().setKey(unsafeWrap(pair.key().shared()));
+    if (pair.isDeletion()) {
+      key = Bytes.wrap(key).with('t').shared();
+    } else {
+      row.setValue(unsafeWrap(pair.value().shared()))
+          .setCreateRevision(pair.createRevision())
+          .setModRevision(pair.modRevision())
+          .setVersion(pair.version())
+          .setLease(pair.lease());
+    }
+    tree.add(key, row.build().toByteArray());
+  }
+
+  private static byte[] revision(long revision, long number) {
+    return ByteBuffer.allocate(REVISION_BYTES)
+        .putLong(revision)
+        .put((byte) '_')
+        .putLong(number)
+        .array();
+  }
+
+  private void addLeases(BoltWriter.Tree tree) throws IOException {
+    Comparator<Lease> byBytes = (one, other) -> Long.compareUnsigned(one.id(), other.id());
+    for (Lease lease : keys.leases().values().stream().sorted(byBytes).toList()) {
+      tree.add(
+          ByteBuffer.allocate(Long.BYTES).putLong(lease.id()).array(),
+          StoredLease.newBuilder()
+              .setID(lease.id())
+              .setTTL(lease.ttlSeconds())
+              .build()
+              .toByteArray());
+    }
+  }
+
+  private void addCompaction(BoltWriter.Tree tree) throws IOException {
+    for (String name : start > 1 ? COMPACTIONS : List.<String>of()) {
+      tree.add(name.getBytes(US_ASCII), revision(start, 0));
+    }
+  }
+
+  /// Whether a file with these first bytes is a database of etcd.
+  public static boolean beginsWith(byte[] start) {
+    return start.length >= START_BYTES
+        && ByteBuffer.wrap(start).order(LITTLE_ENDIAN).getInt(BoltFormat.PAGE_HEAD)
+            == BoltFormat.MAGIC;
+  }
+
+  /// The content of a database.
+  ///
+  /// @param users the number of users, which `keys` does not have
+  public record Content(KeySpace keys, boolean hasAuth, long users) {
+    /// @param name of the file in the message
+    /// @throws StorageException if etcd would admit only its users
+    public void requireNoAuth(String name) {
+      if (hasAuth) {
+        throw new StorageException(
+            name
+                + " has Auth on, and raftctl has no users of etcd; protect etcd by certificates,"
+                + " run 'etcdctl auth disable', and save another snapshot");
+      }
+    }
+  }
+
+  /// Reads a snapshot into memory.
+  ///
+  /// @param name of the file in messages
+  /// @throws SnapshotDamagedException if it is not intact
+  public static Content read(Path file, String name) throws IOException {
+    long length = Files.size(file) - HASH_BYTES;
+    if (length % 512 != 0) {
+      throw new SnapshotDamagedException(
+          name,
+          length + HASH_BYTES,
+          "it lacks its checksum: it is cut off, or was not made by 'etcdctl snapshot save'");
+    }
+    MessageDigest hash = sha256();
+    try (InputStream input = Files.newInputStream(file)) {
+      byte[] piece = new byte[64 << 10];
+      for (long left = length; left > 0; left -= piece.length) {
+        hash.update(piece, 0, input.readNBytes(piece, 0, (int) Math.min(left, piece.length)));
+      }
+      if (!Arrays.equals(hash.digest(), input.readNBytes(HASH_BYTES))) {
+        throw new SnapshotDamagedException(name, length, "its checksum does not match");
+      }
+    }
+    return readDatabase(file, name);
+  }
+
+  /// The same for a database without a hash.
+  static Content readDatabase(Path file, String name) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      BoltReader database =
+          new BoltReader(channel, name, List.of("key", "lease", "meta", "auth", "authUsers"));
+      try {
+        return content(database);
+      } catch (InvalidProtocolBufferException e) {
+        throw database.damaged("a key or a lease cannot be read");
+      } catch (KeyImport.ContradictionException e) {
+        throw database.damaged(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  private static Content content(BoltReader database) throws IOException {
+    database.require(database.has("key"), "it is not a database of etcd");
+    long[] compacted = {0};
+    database.read(
+        "meta",
+        (key, value) -> {
+          if (COMPACTIONS.contains(US_ASCII.decode(key).toString())) {
+            database.require(value.limit() == REVISION_BYTES, "its compacted revision is wrong");
+            compacted[0] = Math.max(compacted[0], value.getLong(0));
+          }
+        });
+    KeyImport keys = new KeyImport(compacted[0]);
+    database.read(
+        "lease",
+        (_, value) -> {
+          StoredLease lease = StoredLease.parseFrom(value);
+          keys.addLease(lease.getID(), lease.getTTL());
+        });
+    database.read("key", (key, value) -> addRow(key, value, keys, database));
+    boolean[] hasAuth = {false};
+    database.read(
+        "auth",
+        (key, value) ->
+            hasAuth[0] |=
+                US_ASCII.decode(key).toString().equals("authEnabled")
+                    && value.equals(ByteBuffer.wrap(new byte[] {1})));
+    long[] users = {0};
+    database.read("authUsers", (_, _) -> users[0]++);
+    return new Content(keys.finish(), hasAuth[0], users[0]);
+  }
+
+  private static void addRow(ByteBuffer key, ByteBuffer value, KeyImport keys, BoltReader database)
+      throws IOException {
+    boolean isDeletion = key.limit() == REVISION_BYTES + 1;
+    database.require(isDeletion || key.limit() == REVISION_BYTES, "a revision is wrong");
+    long revision = key.getLong(0);
+    if (!value.hasRemaining()) { // `etcdutl snapshot restore --bump-revision` writes such a row.
+      keys.skipTo(revision);
+      return;
+    }
+    var row = io.raftctl.proto.etcd.KeyValue.parseFrom(value);
+    database.require(
+        isDeletion || (row.getModRevision() == revision && row.getVersion() > 0),
+        "a key is stored under another revision than its own");
+    Bytes name = Bytes.wrap(row.getKey().toByteArray());
+    Bytes content = Bytes.wrap(row.getValue().toByteArray());
+    keys.add(
+        isDeletion
+            ? KeyValue.of(name, Bytes.EMPTY, 0, revision, 0, 0)
+            : KeyValue.of(
+                name,
+                content,
+                row.getCreateRevision(),
+                revision,
+                row.getVersion(),
+                row.getLease()));
+  }
+}

@@ -1,0 +1,94 @@
+package io.raftctl.service.store;
+
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.service.Background;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+
+/// Writes the decisions of a leader about the size of the store into the log, so that all nodes and
+/// later leaders share them: the limit of the history, the alarm of the quota, and compactions
+/// because of short memory.
+public final class StoreUpkeep {
+  private static final Duration INTERVAL = Duration.ofMillis(200);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /// The share of the heap that keys and history may take, by their estimate. It is well below the
+  /// share at which a leader refuses writes.
+  private static final int HEAP_PERCENT_MAX = 45;
+
+  /// A smaller history is not worth a compaction.
+  private static final int HISTORY_PERCENT_MIN = 5;
+
+  /// @param historyBytes as in [Request.Settings]
+  /// @param heapBytes the size of the heap
+  public record Limits(long historyBytes, long heapBytes) {}
+
+  private final NodeStore store;
+  private final Limits limits;
+  private final IntSupplier quotaPermille;
+  private final Consumer<String> log;
+  private final AtomicBoolean isWriting = new AtomicBoolean();
+
+  /// @param quotaPermille the share of its quota that the store takes; 1000 while it refuses writes
+  /// @param log takes a line for each compaction
+  StoreUpkeep(NodeStore store, Limits limits, IntSupplier quotaPermille, Consumer<String> log) {
+    this.store = store;
+    this.limits = limits;
+    this.quotaPermille = quotaPermille;
+    this.log = log;
+  }
+
+  void start(Background background) {
+    background.every(INTERVAL, this::check);
+  }
+
+  void check() {
+    NodeStatus status = store.status();
+    KeySpace keys = store.keySpace();
+    if (keys == null || !status.leads() || status.members().formats() < FormatVersion.RELEASE_0_3) {
+      return;
+    }
+    boolean isAtQuota = quotaPermille.getAsInt() >= 1000;
+    Request.Settings wanted = new Request.Settings(limits.historyBytes, isAtQuota);
+    if (!wanted.equals(keys.settings())) {
+      write(wanted, () -> {});
+      return;
+    }
+    // As in etcd, only an operator makes room under the quota.
+    boolean isShort = keys.bytes() > share(HEAP_PERCENT_MAX) || (status.memoryFull() && !isAtQuota);
+    if (limits.historyBytes > 0 && isShort && keys.historyBytes() > share(HISTORY_PERCENT_MIN)) {
+      long revision = keys.middleOfHistory();
+      String line =
+          "memory is short, so the history was compacted to revision %d; compact more often, or"
+              + " give the nodes more memory";
+      if (revision > keys.compactedRevision()) {
+        write(new Request.Compact(revision), () -> log.accept(line.formatted(revision)));
+      }
+    }
+  }
+
+  private long share(int percent) {
+    return limits.heapBytes / 100 * percent;
+  }
+
+  private void write(Request request, Runnable done) {
+    if (isWriting.compareAndSet(false, true)) {
+      store.submit(
+          RequestFormat.encode(request),
+          TIMEOUT,
+          reply -> {
+            isWriting.set(false);
+            if (reply.ok()) {
+              done.run();
+            }
+          },
+          _ -> isWriting.set(false));
+    }
+  }
+}
