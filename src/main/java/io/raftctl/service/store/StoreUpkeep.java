@@ -65,10 +65,11 @@ public final class StoreUpkeep {
     if (limits.historyBytes > 0 && isShort && keys.historyBytes() > share(HISTORY_PERCENT_MIN)) {
       long revision = keys.middleOfHistory();
       String line =
-          "memory is short, so the history was compacted to revision %d; compact more often, or"
-              + " give the nodes more memory";
+          "memory is short, so the history was compacted to revision "
+              + revision
+              + "; compact more often, or give the nodes more memory";
       if (revision > keys.compactedRevision()) {
-        write(new Request.Compact(revision), () -> log.accept(line.formatted(revision)));
+        write(new Request.Compact(revision), () -> log.accept(line));
       }
     }
   }

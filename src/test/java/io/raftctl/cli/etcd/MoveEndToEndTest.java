@@ -62,8 +62,9 @@ class MoveEndToEndTest {
         listen-peer-urls: %s
         initial-advertise-peer-urls: %3$s
         initial-cluster: a=%3$s
-        """;
-    Files.writeString(folder.resolve("etcd.yaml"), settings.formatted(data, client, peer));
+        """
+            .formatted(data, client, peer);
+    Files.writeString(folder.resolve("etcd.yaml"), settings);
     return Order.of(folder, program.toString(), "--config-file=etcd.yaml")
         .with(Launcher.environment())
         .with("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED);

@@ -52,11 +52,13 @@ class LostQuorumTest {
                       .setValue(value)
                       .build());
       String ready =
-          "200 [+]data_corruption ok\n"
-              + "[+]serializable_read ok\n"
-              + "[+]linearizable_read ok\n"
-              + "[+]non_learner ok\n"
-              + "ok\n";
+          """
+          200 [+]data_corruption ok
+          [+]serializable_read ok
+          [+]linearizable_read ok
+          [+]non_learner ok
+          ok
+          """;
       Await.until("the node is ready", () -> ask(nodes, "GET", "/readyz?verbose").equals(ready));
       assertThat(ask(nodes, "GET", "/readyz/non_learner")).isEqualTo("200 ok\n");
       assertThat(ask(nodes, "GET", "/livez/non_learner")).startsWith("404");

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 /// Writes a file in [BoltFormat] to a stream. It keeps one page of each level of a tree in memory.
 ///
 /// The first pages name the last one. So the buckets are produced twice: to count, and to write.
+@SuppressWarnings("ByteBufferBackingArray") // Each buffer has an array of its own.
 final class BoltWriter {
   private static final int PAGE_BYTES = 4096;
 
