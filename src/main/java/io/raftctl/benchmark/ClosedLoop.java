@@ -69,12 +69,15 @@ final class ClosedLoop {
     return longestGapNanos;
   }
 
-  private void answeredAt(long now) {
+  /// @param isAnswer false if the request has failed or timed out
+  private void endedAt(long now, boolean isAnswer) {
     if (progress.isMeasuring() || (progress.isEnding() && !answeredLate)) {
       longestGapNanos = Math.max(longestGapNanos, now - answeredNanos);
     }
-    answeredNanos = now;
-    answeredLate = progress.isEnding();
+    if (isAnswer) {
+      answeredNanos = now;
+      answeredLate = progress.isEnding();
+    }
   }
 
   private final class Client implements Consumer<Outcome> {
@@ -103,7 +106,7 @@ final class ClosedLoop {
     @Override
     public void accept(Outcome outcome) {
       long now = System.nanoTime();
-      answeredAt(now);
+      endedAt(now, outcome instanceof Outcome.Done);
       if (progress.isMeasuring() || progress.isEnding()) {
         count(outcome, now - begunNanos);
       }
@@ -122,9 +125,9 @@ final class ClosedLoop {
       Samples samples = reading ? reads : writes;
       switch (outcome) {
         case Outcome.Done done when done.ok() -> samples.addDone(nanos, progress.isMeasuring());
-        case Outcome.Done _ -> samples.addFailed();
-        case Outcome.NotApplied _ -> samples.addFailed();
-        case Outcome.Indeterminate _ -> samples.addUnknown();
+        case Outcome.Done done -> samples.addFailed(done.reply());
+        case Outcome.NotApplied refused -> samples.addFailed(refused.problem().message());
+        case Outcome.Indeterminate unknown -> samples.addUnknown(unknown.reason());
       }
     }
   }

@@ -25,6 +25,7 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.StatusResponse;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -105,6 +106,7 @@ final class EtcdConnection implements Connection, AutoCloseable {
     return switch (status.getCode()) {
       case PERMISSION_DENIED, UNAUTHENTICATED ->
           new Problem(ErrorCode.DENIED, message, "use a certificate or a token that may write");
+      case RESOURCE_EXHAUSTED -> Problem.unavailable(message, "make room, or use a smaller load");
       default -> Problem.unavailable(message, "name the client ports of a running cluster");
     };
   }
@@ -132,7 +134,8 @@ final class EtcdConnection implements Connection, AutoCloseable {
       Problem problem = problem(status);
       boolean isUnknown =
           switch (status.getCode()) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL -> writes;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNKNOWN, INTERNAL ->
+                writes && !(status.getCause() instanceof ConnectException);
             default -> false;
           };
       Outcome outcome =

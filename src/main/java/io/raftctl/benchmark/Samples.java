@@ -17,6 +17,7 @@ public final class Samples {
   private long doneInTime;
   private long failed;
   private long unknown;
+  private String reason = "";
 
   /// @param inTime whether the answer came before the end of the measured time
   void addDone(long nanos, boolean inTime) {
@@ -24,11 +25,13 @@ public final class Samples {
     doneInTime += inTime ? 1 : 0;
   }
 
-  void addFailed() {
+  void addFailed(String why) {
+    reason = why;
     failed++;
   }
 
-  void addUnknown() {
+  void addUnknown(String why) {
+    reason = why;
     unknown++;
   }
 
@@ -37,6 +40,12 @@ public final class Samples {
     doneInTime += other.doneInTime;
     failed += other.failed;
     unknown += other.unknown;
+    reason = reason.isEmpty() ? other.reason : reason;
+  }
+
+  /// Why one of the requests has failed or has an unknown outcome; empty if none has.
+  public String reason() {
+    return reason;
   }
 
   /// The number of successful requests in the measured time, for the throughput.

@@ -75,10 +75,11 @@ final class Watchers implements StreamObserver<WatchResponse> {
   /// A watch or the whole stream has ended, which counts as one failure.
   @Override
   public void onError(Throwable error) {
+    Problem end = connection.problem(Status.fromThrowable(error));
     if (!progress.isEnding()) {
-      events.addFailed();
+      events.addFailed(end.message());
     }
-    problem = connection.problem(Status.fromThrowable(error));
+    problem = end;
     created.release();
   }
 

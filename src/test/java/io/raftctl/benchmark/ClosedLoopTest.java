@@ -2,6 +2,7 @@ package io.raftctl.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome;
 import java.util.ArrayDeque;
@@ -31,6 +32,22 @@ class ClosedLoopTest {
     assertThat(loop.longestGapNanos()).isZero();
     answer();
     assertThat(loop.longestGapNanos()).isPositive();
+  }
+
+  @Test
+  void failuresDoNotEndAGap() {
+    long before = System.nanoTime();
+    loop.start();
+    long started = System.nanoTime();
+    progress.measure();
+    Outcome refused = new Outcome.NotApplied(RequestId.NONE, Problem.unavailable("it is down", ""));
+    long last = started;
+    for (int i = 0; i < 1000; i++) {
+      last = System.nanoTime();
+      requests.remove().accept(refused);
+    }
+    assertThat(loop.longestGapNanos()).isBetween(last - started, System.nanoTime() - before);
+    assertThat(loop.writes().reason()).isEqualTo("it is down");
   }
 
   @Test

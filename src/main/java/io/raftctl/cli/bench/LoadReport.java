@@ -11,6 +11,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import java.time.Duration;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the result of a load as a table, or as JSON with the unit in each name.
@@ -36,6 +37,11 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
     row(table, "events", result.events(), result.measured());
     report.line(table.toString());
     report.line("failed " + result.failed() + ", outcome unknown " + result.unknown());
+    Stream.of(result.writes(), result.reads(), result.events())
+        .map(Samples::reason)
+        .filter(reason -> !reason.isEmpty())
+        .limit(1)
+        .forEach(reason -> report.line("for example: " + Report.oneLine(reason)));
     Load load = result.load();
     report.line(
         "%d clients on %s, %d keys of %d bytes, values of %d bytes, measured for %.1f s"

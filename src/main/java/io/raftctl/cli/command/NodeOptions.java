@@ -304,7 +304,13 @@ final class NodeOptions {
   }
 
   private static long parseHistory(String text) {
-    return text.isEmpty() ? 0 : text.equals("all") ? Long.MAX_VALUE : parseBytes(text);
+    if (text.isEmpty() || text.equals("all")) {
+      return text.isEmpty() ? 0 : Long.MAX_VALUE;
+    }
+    if (!BYTES.matcher(text.strip()).matches()) {
+      throw new IllegalArgumentException("'" + text + "' is not all, or a size in KiB, MiB or GiB");
+    }
+    return parseBytes(text);
   }
 
   private static long parseBytes(String text) {

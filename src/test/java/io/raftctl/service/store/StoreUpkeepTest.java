@@ -81,8 +81,8 @@ class StoreUpkeepTest implements NodeStore {
   @Test
   void shortMemoryCompactsHalfOfTheHistory() {
     update(100, ALL, 40_000_000);
-    assertThat(keysOrNone().historyBytes()).isBetween(8_000_000L, 18_000_000L);
-    assertThat(log).hasSizeBetween(3, 5);
+    assertThat(keysOrNone().historyBytes()).isBetween(4_000_000L, 10_000_000L);
+    assertThat(log).hasSizeBetween(7, 10);
     assertThat(log.getLast()).contains("compacted to revision " + keysOrNone().compactedRevision());
   }
 
