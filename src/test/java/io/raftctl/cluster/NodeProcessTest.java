@@ -81,6 +81,7 @@ class NodeProcessTest {
             entry("RAFTCTL_ELECTION_TIMEOUT", "x"),
             entry("RAFTCTL_EXEC_TIMEOUT", "x"),
             entry("RAFTCTL_HEARTBEAT", "x"),
+            entry("RAFTCTL_HISTORY", "x"),
             entry("RAFTCTL_SNAPSHOT_BYTES", "x"));
 
     environment.remove("RAFTCTL_EXEC_TIMEOUT");

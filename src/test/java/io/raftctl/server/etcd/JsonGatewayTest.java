@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -273,15 +274,19 @@ class JsonGatewayTest {
         () -> answer(endpoint, "/v3/kv/range", keys).endsWith("\"count\":\"" + count + "\"}"));
   }
 
+  /// The etcd of the other tests may be of release 3.4, whose answers have fewer fields.
   @Test
   void probesAnswer() throws Exception {
-    for (String path : List.of("/version", "/health")) {
-      List<String> answers = new ArrayList<>();
-      for (String endpoint : List.of(etcd.endpoint(), node(2))) {
-        HttpRequest get = HttpRequest.newBuilder(URI.create("http://" + endpoint + path)).build();
-        answers.add(CLIENT.send(get, HttpResponse.BodyHandlers.ofString()).body().strip());
-      }
-      assertThat(answers.getLast()).isEqualTo(answers.getFirst());
+    Map<String, String> answers =
+        Map.of(
+            "/version",
+                "{\"etcdserver\":\"3.6.5\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}",
+            "/health", "{\"health\":\"true\",\"reason\":\"\"}");
+    for (Map.Entry<String, String> answer : answers.entrySet()) {
+      URI url = URI.create("http://" + node(2) + answer.getKey());
+      HttpRequest get = HttpRequest.newBuilder(url).build();
+      assertThat(CLIENT.send(get, HttpResponse.BodyHandlers.ofString()).body().strip())
+          .isEqualTo(answer.getValue());
     }
   }
 }
