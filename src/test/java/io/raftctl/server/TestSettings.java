@@ -49,14 +49,19 @@ public final class TestSettings {
   }
 
   public static NodeSettings withTls(NodeSettings base, NodeTls tls) {
-    return with(base, tls, base.etcd());
+    return with(base, base.paper(), tls, base.etcd());
   }
 
   public static NodeSettings withEtcd(NodeSettings base, EtcdSettings etcd) {
-    return with(base, base.tls(), etcd);
+    return with(base, base.paper(), base.tls(), etcd);
   }
 
-  private static NodeSettings with(NodeSettings base, @Nullable NodeTls tls, EtcdSettings etcd) {
+  public static NodeSettings withPaper(NodeSettings base, boolean isPaper) {
+    return with(base, isPaper, base.tls(), base.etcd());
+  }
+
+  private static NodeSettings with(
+      NodeSettings base, boolean isPaper, @Nullable NodeTls tls, EtcdSettings etcd) {
     return new NodeSettings(
         base.cluster(),
         base.id(),
@@ -68,7 +73,7 @@ public final class TestSettings {
         base.electionTimeout(),
         base.heartbeat(),
         base.messageDelay(),
-        base.paper(),
+        isPaper,
         base.faults(),
         base.packets(),
         base.snapshotBytes(),

@@ -16,13 +16,14 @@ import org.openqa.selenium.Keys;
 /// The page of a running cluster, used with the keyboard only.
 @Slow
 class LivePageBrowserTest {
-  /// Long enough to write to a leader that was cut off, before it stops leading.
+  /// Long enough that a leader stays on a busy machine.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
+  /// Without CheckQuorum, the leader takes the write however long after the cut it arrives.
   @Test
   @LongRun
   void entryOfALeaderThatWasCutOffIsReplaced(@TempDir Path folder) throws Exception {
-    try (ServedCluster cluster = new ServedCluster(folder, ELECTION_TIMEOUT);
+    try (ServedCluster cluster = new ServedCluster(folder, ELECTION_TIMEOUT, true);
         Browser browser = Browser.start()) {
       browser.open("http://" + cluster.http("1") + "/");
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");

@@ -20,11 +20,19 @@ import java.util.TreeMap;
 final class ServedCluster implements AutoCloseable {
   private final Path folder;
   private final Duration electionTimeout;
+  private final boolean isPaper;
   private final SortedMap<NodeId, Address> members = new TreeMap<>();
   private final SortedMap<String, Address> operatorPorts = new TreeMap<>();
   private final SortedMap<String, NodeServer> nodes = new TreeMap<>();
 
   ServedCluster(Path folder, Duration electionTimeout) throws IOException, StartException {
+    this(folder, electionTimeout, false);
+  }
+
+  /// @param isPaper whether the nodes run without PreVote and CheckQuorum
+  ServedCluster(Path folder, Duration electionTimeout, boolean isPaper)
+      throws IOException, StartException {
+    this.isPaper = isPaper;
     this.folder = folder;
     this.electionTimeout = electionTimeout;
     for (String id : List.of("1", "2", "3")) {
@@ -53,7 +61,7 @@ final class ServedCluster implements AutoCloseable {
             false,
             64 << 20,
             null);
-    nodes.put(id, NodeServer.start(settings, _ -> {}));
+    nodes.put(id, NodeServer.start(TestSettings.withPaper(settings, isPaper), _ -> {}));
   }
 
   void stop(String id) {
