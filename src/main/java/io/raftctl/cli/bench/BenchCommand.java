@@ -102,7 +102,6 @@ public final class BenchCommand extends Subcommand {
     the first write was not applied, 4 if its outcome is unknown.
     Examples:
       raftctl bench --clients 64 --reads 90 --time 30s
-      raftctl bench --protocol etcd --watchers 100
       raftctl bench failover --runs 20
     """;
   }
