@@ -171,7 +171,7 @@
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
       <version>1.10.0</version>
     </dependency>
-    <!-- Issues certificates, and reads keys in old formats. -->
+    <!-- Issues certificates, reads keys in old formats, and hashes passwords. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
@@ -568,6 +568,7 @@
                     <include>org/bouncycastle/cert/jcajce/**</include>
                     <include>org/bouncycastle/cms/CMSException*</include>
                     <include>org/bouncycastle/crypto/*</include>
+                    <include>org/bouncycastle/crypto/generators/*BCrypt*</include>
                     <include>org/bouncycastle/internal/**</include>
                     <include>org/bouncycastle/jcajce/io/**</include>
                     <include>org/bouncycastle/jcajce/util/**</include>

@@ -11,22 +11,29 @@ import org.jspecify.annotations.Nullable;
 public record TokenList(List<Token> tokens, List<String> late) {
   /// @param name the purpose or the owner; may be empty
   /// @param prefix the token gives access only to keys that begin with it; empty for all keys
-  public record Token(String id, String name, List<String> roles, String prefix) {
+  /// @param endMillis the time at which it expires, since 1970; 0 if it never does
+  public record Token(String id, String name, List<String> roles, String prefix, long endMillis) {
     private static Token of(JsonObject json) {
       return new Token(
           json.getString("id", "?"),
           json.getString("name", ""),
           Json.texts(json, "roles"),
-          json.getString("prefix", ""));
+          json.getString("prefix", ""),
+          json.getLong("expiresAtMillis"));
     }
 
     public JsonObject json() {
-      return JsonObject.builder()
-          .value("id", id)
-          .value("name", name)
-          .value("roles", new JsonArray(roles))
-          .value("prefix", prefix)
-          .done();
+      JsonObject json =
+          JsonObject.builder()
+              .value("id", id)
+              .value("name", name)
+              .value("roles", new JsonArray(roles))
+              .value("prefix", prefix)
+              .done();
+      if (endMillis != 0) {
+        json.put("expiresAtMillis", endMillis);
+      }
+      return json;
     }
   }
 

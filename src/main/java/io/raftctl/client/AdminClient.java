@@ -124,8 +124,7 @@ public final class AdminClient {
     }
   }
 
-  private <T> T change(
-      Kind kind, String path, Map<String, String> fields, NodeClient.Parser<T> parser)
+  private <T> T change(Kind kind, String path, Map<String, ?> fields, NodeClient.Parser<T> parser)
       throws ClusterException {
     return cluster.callLeader(
         kind,
@@ -145,19 +144,24 @@ public final class AdminClient {
   /// Adds an access token. The cluster gets its hash instead of its text.
   ///
   /// @param token its name, roles and prefix
-  public TokenList createToken(String hash, TokenList.Token token) throws ClusterException {
+  public TokenList createToken(String hash, TokenList.Token token, @Nullable Duration lifetime)
+      throws ClusterException {
     String roles = String.join(",", token.roles());
-    return changeTokens(
-        "/v1/tokens",
-        Map.of("hash", hash, "name", token.name(), "roles", roles, "prefix", token.prefix()));
+    Map<String, Object> fields =
+        new TreeMap<>(
+            Map.of("hash", hash, "name", token.name(), "roles", roles, "prefix", token.prefix()));
+    if (lifetime != null) {
+      fields.put("forMillis", lifetime.toMillis());
+    }
+    return changeTokens("/v1/tokens", fields);
   }
 
   public TokenList revokeToken(String id) throws ClusterException {
     return changeTokens("/v1/tokens/revoke", Map.of("id", id));
   }
 
-  private TokenList changeTokens(String path, Map<String, String> fields) throws ClusterException {
-    Map<String, String> request = new TreeMap<>(fields);
+  private TokenList changeTokens(String path, Map<String, ?> fields) throws ClusterException {
+    Map<String, Object> request = new TreeMap<>(fields);
     request.put("requestId", new ClientSession().next().toString());
     try {
       return change(Kind.TOKEN_CHANGE, path, request, TokenList::of);

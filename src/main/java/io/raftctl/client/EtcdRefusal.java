@@ -22,7 +22,10 @@ public final class EtcdRefusal {
   private static Problem of(int code, String text) {
     String message = withoutPrefix(text);
     return switch (code) {
-      case 3 -> new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests");
+      case 3 ->
+          message.equals("user name is empty") || message.startsWith("authentication failed")
+              ? new Problem(ErrorCode.DENIED, message, "check --user and --password-file")
+              : new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests");
       case 4, 14 ->
           message.startsWith("not capable") // A member of an earlier release prevents it.
               ? new Problem(ErrorCode.NOT_FOUND, message, "")
@@ -48,8 +51,8 @@ public final class EtcdRefusal {
     return message.equals("permission denied")
         ? new Problem(
             ErrorCode.DENIED,
-            "this certificate or token does not allow the request",
-            "use another one, or keys that begin with its prefix")
+            "this certificate, token or user does not allow the request",
+            "use another one, or keys that it permits")
         : new Problem(ErrorCode.DENIED, message, "see 'raftctl token --help'");
   }
 

@@ -3,7 +3,11 @@ package io.raftctl.cluster;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.security.Tokens;
+import io.raftctl.statemachine.access.AccessFile;
+import io.raftctl.statemachine.access.AccessTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryIteratorException;
@@ -17,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +103,27 @@ public record ClusterDirectory(Path path) {
 
   public Path data(String node) {
     return path.resolve("node-" + node);
+  }
+
+  /// Lets this process, which runs the nodes, control them also while Auth is on. A token that the
+  /// user has given stays.
+  void useNodeToken() {
+    if (!Tokens.isUsed()) {
+      Tokens.useCurrentInProcess(this::nodeToken);
+    }
+  }
+
+  private @Nullable String nodeToken() {
+    try (Stream<Path> folders = Files.list(path)) {
+      return folders
+          .map(folder -> new AccessFile(folder).read())
+          .filter(table -> table.users().nodeToken() != null)
+          .max(Comparator.comparingLong(AccessTable::changedAt))
+          .map(table -> table.users().nodeToken())
+          .orElse(null);
+    } catch (IOException | UncheckedIOException gone) {
+      return null;
+    }
   }
 
   public Path log(String node) {

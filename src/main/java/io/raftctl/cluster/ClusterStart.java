@@ -121,6 +121,7 @@ final class ClusterStart {
     preparation.prepare(description);
     plan.directory().clearFaults();
     new ClusterCertificates(description.directory()).useInProcess();
+    plan.directory().useNodeToken();
     List<String> program = plan.directory().programOptions();
     if (!program.isEmpty()) {
       ProgramTrial.require(program.get(1), plan.directory().path());

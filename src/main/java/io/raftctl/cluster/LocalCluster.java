@@ -116,6 +116,7 @@ public final class LocalCluster implements AutoCloseable {
       ClusterDescription description, ClusterRegistry registry, NodeProgram program)
       throws ClusterException {
     new ClusterCertificates(description.directory()).useInProcess();
+    ClusterDirectory.of(description.directory()).useNodeToken();
     return new LocalCluster(description, registry, program, false);
   }
 

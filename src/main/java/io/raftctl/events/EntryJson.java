@@ -5,8 +5,9 @@ import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.RestoreEntry;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.RequestFormat;
@@ -75,7 +76,7 @@ public final class EntryJson {
       } else {
         json.put("command", text);
       }
-    } else if (command instanceof SessionCommand.ChangeTokens(_, TokenChange change)) {
+    } else if (command instanceof SessionCommand.ChangeAccess(_, AccessChange change)) {
       json.put("description", description(change));
     }
     if (applied != null && !(command instanceof SessionCommand.Cancel)) {
@@ -89,10 +90,11 @@ public final class EntryJson {
   }
 
   /// Names only the id of a token. Readers of the log may lack the role that lists tokens.
-  private static String description(TokenChange change) {
+  private static String description(AccessChange change) {
     return switch (change) {
-      case TokenChange.Create create -> "token create " + create.token().id();
-      case TokenChange.Revoke revoke -> "token revoke " + revoke.id();
+      case AccessChange.CreateToken create -> "token create " + create.token().id();
+      case AccessChange.RevokeToken revoke -> "token revoke " + revoke.id();
+      case UserChange ofUsers -> ofUsers.description();
     };
   }
 }

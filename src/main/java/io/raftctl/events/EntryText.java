@@ -24,8 +24,8 @@ public record EntryText(boolean command, String text) implements EntryContent {
   }
 
   private static EntryText ofCommand(EntryStart entry) {
-    if (CommandEnvelope.changesTokens(entry.data())) {
-      return new EntryText(false, "change of tokens");
+    if (CommandEnvelope.changesAccess(entry.data())) {
+      return new EntryText(false, "change of tokens or users");
     }
     byte[] start = CommandEnvelope.decode(entry.data()).machineCommand();
     if (start == null) {

@@ -1,10 +1,10 @@
 package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 ///         settledBelow (8)  after (8)  command (the rest)
 /// cancel  version (1 byte, 2)  kind (1 byte, 2)  session (8)  sequence (8)  since (8)
 /// tokens  version (1 byte, 2)  kind (1 byte, 3)  the same numbers as in `once`  change, in the
-///         format of TokenFormat
+///         format of AccessFormat
 /// ```
 ///
 /// Numbers are big-endian. A change of tokens is written only after all members understand
@@ -48,7 +48,7 @@ public final class CommandEnvelope {
               .put(bytes)
               .array();
       case SessionCommand.Once(RequestHeader header, byte[] bytes) -> once(ONCE, header, bytes);
-      case SessionCommand.ChangeTokens(RequestHeader header, TokenChange change) ->
+      case SessionCommand.ChangeAccess(RequestHeader header, AccessChange change) ->
           once(TOKENS, header, bytes(change));
       case SessionCommand.Cancel(RequestId id, long since) ->
           named(header(CANCEL, CANCEL_BYTES), id).putLong(since).array();
@@ -64,10 +64,10 @@ public final class CommandEnvelope {
         .array();
   }
 
-  private static byte[] bytes(TokenChange change) {
+  private static byte[] bytes(AccessChange change) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      TokenFormat.write(change, new DataOutputStream(bytes));
+      AccessFormat.write(change, new DataOutputStream(bytes));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write to an array", e);
     }
@@ -97,7 +97,7 @@ public final class CommandEnvelope {
             new RequestHeader(id(buffer), buffer.getLong(), buffer.getLong(), buffer.getLong());
         return kind == ONCE
             ? new SessionCommand.Once(header, rest(buffer))
-            : new SessionCommand.ChangeTokens(header, change(rest(buffer)));
+            : new SessionCommand.ChangeAccess(header, change(rest(buffer)));
       }
       if (kind == CANCEL && data.length == CANCEL_BYTES) {
         return new SessionCommand.Cancel(id(buffer), buffer.getLong());
@@ -108,9 +108,9 @@ public final class CommandEnvelope {
             + " the cluster");
   }
 
-  private static TokenChange change(byte[] bytes) {
+  private static AccessChange change(byte[] bytes) {
     try {
-      return TokenFormat.readChange(new DataInputStream(new ByteArrayInputStream(bytes)));
+      return AccessFormat.readChange(new DataInputStream(new ByteArrayInputStream(bytes)));
     } catch (IOException e) {
       throw new IllegalArgumentException("a change of tokens cannot be read: " + e.getMessage(), e);
     }
@@ -119,7 +119,7 @@ public final class CommandEnvelope {
   /// Whether an entry changes tokens.
   ///
   /// @param start the beginning of its data
-  public static boolean changesTokens(byte[] start) {
+  public static boolean changesAccess(byte[] start) {
     return start.length >= 2 && start[0] == SESSION_VERSION && start[1] == TOKENS;
   }
 

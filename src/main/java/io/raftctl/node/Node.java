@@ -10,8 +10,8 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.TokenTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A running node, as servers use it. Any thread may call any method. Only [#close] waits for other
 /// threads, and only [#committed] reads the disk.
 public interface Node extends AutoCloseable {
-  /// Proposes a command, a cancellation or a change of tokens. `done` is called exactly once with
+  /// Proposes a command, a cancellation or a change of access. `done` is called exactly once with
   /// the outcome, on a thread of the node or on the caller's thread, and must not block.
   ///
   /// @param timeout the time after which the outcome is [Answer.Indeterminate] if there is none yet
@@ -91,9 +91,9 @@ public interface Node extends AutoCloseable {
   /// the node has forgotten it.
   @Nullable Boolean applied(long index);
 
-  /// The access tokens of the cluster, as far as this node knows them. To know whether a token is
-  /// missing, call [#hasCaughtUp] first.
-  TokenTable tokens();
+  /// The access tokens and users of the cluster, as far as this node knows them. To know whether a
+  /// token is missing, call [#hasCaughtUp] first.
+  AccessTable access();
 
   /// Whether this node has applied everything that was committed before it began to lead, or to
   /// follow its leader. False after a start until then, and while it knows no leader.

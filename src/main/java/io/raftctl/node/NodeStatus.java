@@ -93,6 +93,15 @@ public record NodeStatus(
         raft.membersWithOldFormats());
   }
 
+  /// The answer of a leader to a request whose format the cluster does not use yet.
+  public Answer lacksFormats() {
+    return membersWithOldFormats.isEmpty()
+        ? new Answer.Unavailable("the nodes have not reported their releases yet")
+        : new Answer.Denied(
+            "nodes %s run an earlier release of raftctl".formatted(membersWithOldFormats),
+            "upgrade them");
+  }
+
   public boolean leads() {
     return role == Role.LEADER;
   }

@@ -25,11 +25,11 @@ import io.raftctl.raft.repair.Damage;
 import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.StorageException;
 import io.raftctl.transport.Transport;
@@ -388,8 +388,8 @@ public final class RunningNode implements Node {
   }
 
   @Override
-  public TokenTable tokens() {
-    return sessions.tokens();
+  public AccessTable access() {
+    return sessions.access();
   }
 
   @Override

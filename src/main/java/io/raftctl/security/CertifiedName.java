@@ -5,7 +5,6 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -13,6 +12,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
 
 /// The names for which a certificate was issued.
 ///
@@ -24,8 +25,14 @@ import java.util.stream.Stream;
 /// @param clients the names of clients; usually one at most
 /// @param hosts names and addresses of hosts
 /// @param roles the roles of a client; empty for one that may do everything
+/// @param commonName that of the subject, which is the user while Auth is on; empty if there is
+///   none
 public record CertifiedName(
-    List<String> nodes, List<String> clients, List<String> hosts, Set<ClientRole> roles) {
+    List<String> nodes,
+    List<String> clients,
+    List<String> hosts,
+    Set<ClientRole> roles,
+    String commonName) {
   private static final String NODE = "urn:raftctl:node:";
   private static final String CLIENT = "urn:raftctl:client:";
   private static final String ROLE = "urn:raftctl:role:";
@@ -45,6 +52,12 @@ public record CertifiedName(
     clients = List.copyOf(clients);
     hosts = List.copyOf(hosts);
     roles = Set.copyOf(roles);
+  }
+
+  /// The names for a new certificate.
+  public CertifiedName(
+      List<String> nodes, List<String> clients, List<String> hosts, Set<ClientRole> roles) {
+    this(nodes, clients, hosts, roles, "");
   }
 
   /// The names of a node.
@@ -81,12 +94,6 @@ public record CertifiedName(
   boolean covers(String name) {
     String plain = name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     return hosts.contains(plain) || hosts.contains(plain.replaceFirst("^[^.]+\\.", "*."));
-  }
-
-  /// The permissions of the holder.
-  public Permissions permissions() {
-    return new Permissions(
-        toString(), roles.isEmpty() ? EnumSet.allOf(ClientRole.class) : roles, "");
   }
 
   public static CertifiedName of(X509Certificate certificate) {
@@ -127,7 +134,20 @@ public record CertifiedName(
         clients.add(subject.isEmpty() ? String.join(", ", hosts) : subject);
       }
     }
-    return new CertifiedName(nodes, clients, hosts, roles);
+    return new CertifiedName(nodes, clients, hosts, roles, commonName(subject));
+  }
+
+  /// As in etcd, the last one counts if the subject has several.
+  private static String commonName(String subject) {
+    try {
+      return new LdapName(subject)
+          .getRdns().stream()
+              .filter(part -> part.getType().equals("CN"))
+              .map(part -> String.valueOf(part.getValue()))
+              .reduce("", (_, last) -> last);
+    } catch (InvalidNameException e) {
+      return "";
+    }
   }
 
   /// The role in a certificate. An unknown role, from a later release, only allows reads. It must

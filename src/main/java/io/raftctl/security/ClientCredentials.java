@@ -15,9 +15,12 @@ public final class ClientCredentials {
   private static final String CERTIFICATE = "RAFTCTL_TLS_CERT";
   private static final String KEY = "RAFTCTL_TLS_KEY";
   private static final String TOKEN_FILE = "RAFTCTL_TOKEN_FILE";
+  private static final String USER = "RAFTCTL_USER";
+  private static final String PASSWORD_FILE = "RAFTCTL_PASSWORD_FILE";
 
-  /// The environment variables that name the files of a client.
-  public static final List<String> VARIABLES = List.of(AUTHORITIES, CERTIFICATE, KEY, TOKEN_FILE);
+  /// The environment variables that name the credentials of a client.
+  public static final List<String> VARIABLES =
+      List.of(AUTHORITIES, CERTIFICATE, KEY, TOKEN_FILE, USER, PASSWORD_FILE);
 
   private static final ClientCredentials OF_PROCESS = new ClientCredentials(null);
 
@@ -33,8 +36,8 @@ public final class ClientCredentials {
   /// Null for connections in plain text.
   volatile @Nullable TlsIdentity identity;
 
-  /// Null if no token is sent.
-  volatile @Nullable String token;
+  /// Gives null if no token is sent.
+  volatile Supplier<@Nullable String> token = () -> null;
 
   private ClientCredentials(@Nullable TlsIdentity identity) {
     this.identity = identity;
@@ -68,8 +71,8 @@ public final class ClientCredentials {
     put(environment, AUTHORITIES, files == null ? null : files.authorities());
     put(environment, CERTIFICATE, files == null ? null : files.certificate());
     put(environment, KEY, files == null ? null : files.key());
-    if (own.token == null) {
-      environment.remove(TOKEN_FILE);
+    if (own.token.get() == null) {
+      environment.keySet().removeAll(List.of(TOKEN_FILE, USER, PASSWORD_FILE));
     }
   }
 

@@ -7,14 +7,18 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// A permission of a client, which allows some kinds of requests. Each client may read.
+/// A permission of a client, which allows some kinds of requests. Each role but `METRICS` includes
+/// `READ`.
 public enum ClientRole {
   READ,
   WRITE,
   /// Changes of the members and the leader, access tokens, and snapshots, which hold all data.
   OPERATE,
   /// Injects faults.
-  BREAK;
+  BREAK,
+
+  /// Gets the metrics, and no keys.
+  METRICS;
 
   /// All roles as users write them.
   public static List<String> texts() {
@@ -44,6 +48,6 @@ public enum ClientRole {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'" + text + "' is not a role; use read, write, operate or break"));
+                    "'" + text + "' is not a role; use read, write, operate, break or metrics"));
   }
 }

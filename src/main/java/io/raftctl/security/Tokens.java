@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,13 +48,15 @@ public final class Tokens {
     }
   }
 
-  /// Whether others could read the token on its way to a host.
+  /// Whether others could read an access token on its way to a host. As in etcd, the token of a
+  /// login may travel in plain text.
   ///
   /// @param host a name, or an IP address without brackets
   public static boolean isExposedTo(String host) {
-    return ClientCredentials.current().token != null
-        && TlsIdentity.ofProcess() == null
-        && !isLoopback(host);
+    return TlsIdentity.ofProcess() == null
+        && !isLoopback(host)
+        && ClientCredentials.current().token.get() instanceof String token
+        && isToken(token);
   }
 
   /// The token for a request to a host, if this process sends one.
@@ -65,7 +68,7 @@ public final class Tokens {
       throw new IllegalArgumentException(
           "the token would be sent to %s in plain text; use TLS, with --tls-ca".formatted(host));
     }
-    return Optional.ofNullable(ClientCredentials.current().token);
+    return Optional.ofNullable(ClientCredentials.current().token.get());
   }
 
   private static boolean isLoopback(String host) {
@@ -78,6 +81,16 @@ public final class Tokens {
 
   /// Sends a token with all requests of this process, or of this command at a prompt, from now on.
   public static void useInProcess(@Nullable String token) {
-    ClientCredentials.current().token = token;
+    useCurrentInProcess(() -> token);
+  }
+
+  /// The same for a token that changes. The source is asked for each connection.
+  public static void useCurrentInProcess(Supplier<@Nullable String> source) {
+    ClientCredentials.current().token = source;
+  }
+
+  /// Whether this process sends a token.
+  public static boolean isUsed() {
+    return ClientCredentials.current().token.get() != null;
   }
 }

@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.raftctl.api.Address;
+import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
@@ -53,7 +54,19 @@ final class NodePorts {
     this.log = log;
     this.taken = taken;
     NodeTls tls = settings.tls();
-    this.access = access(tls != null && tls.mode() == NodeTls.Mode.REQUIRE);
+    boolean needsProof = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
+    this.access =
+        new AccessControl(
+            routes.services().identities(),
+            new AccessControl.Port(needsProof, !isEtcd(), this::isOfNode),
+            log);
+  }
+
+  private boolean isOfNode(CertifiedName certificate) {
+    return !certificate.nodes().isEmpty()
+        || routes.served().members().entrySet().stream()
+            .anyMatch(
+                member -> certificate.isNode(member.getKey().value(), member.getValue().host()));
   }
 
   /// Opens the port for clients and nodes, which answers at once.
@@ -100,7 +113,13 @@ final class NodePorts {
     try {
       List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
       ClientPort port =
-          ClientPort.bind(address, routes.forClients(allowed), grpc, connections, io, tls);
+          ClientPort.bind(
+              address,
+              routes.forClients(allowed, peers != null && isEtcd()),
+              grpc,
+              connections,
+              io,
+              tls);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -135,7 +154,8 @@ final class NodePorts {
   }
 
   private AccessControl access(boolean isRequired) {
-    return new AccessControl(routes.served().node(), isRequired, log);
+    return new AccessControl(
+        routes.services().identities(), AccessControl.Port.forClients(isRequired), log);
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain
@@ -169,7 +189,11 @@ final class NodePorts {
 
   /// The name of an option of `raftctl node` or of `raftctl etcd`, whichever has started this node.
   private String option(String ofNode, String ofEtcd) {
-    return settings.etcd().attributes().equals(MemberAttributes.NONE) ? ofNode : ofEtcd;
+    return isEtcd() ? ofEtcd : ofNode;
+  }
+
+  private boolean isEtcd() {
+    return !settings.etcd().attributes().equals(MemberAttributes.NONE);
   }
 
   private static StartException cannotListen(String option, Address address, IOException e) {

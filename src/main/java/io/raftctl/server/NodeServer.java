@@ -26,6 +26,7 @@ import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.access.AccessFile;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.store.KeyValueStore;
@@ -60,6 +61,7 @@ public final class NodeServer implements AutoCloseable {
   private final IoThread io;
   private final KnownMembers knownMembers;
   private final NodeGate gate;
+  private final AccessCopy accessCopy;
   private final MembersWatch watch = new MembersWatch();
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
@@ -102,7 +104,8 @@ public final class NodeServer implements AutoCloseable {
     this.listening = settings.listen();
     this.http = settings.http();
     this.io = new IoThread("io-" + settings.id());
-    this.gate = new NodeGate(settings.id());
+    this.gate = new NodeGate(settings.id(), new AccessFile(settings.data()).read());
+    this.accessCopy = new AccessCopy(new AccessFile(settings.data()), gate, log);
     this.knownMembers = new KnownMembers(settings, gate);
     taken.push(io::close);
   }
@@ -222,6 +225,7 @@ public final class NodeServer implements AutoCloseable {
     taken.push(transport::close);
     knownMembers.connect(transport);
     Transport reporting = new ReportingTransport(transport, feed);
+    taken.push(accessCopy::close);
     gate.open(starter.start(settings, reporting, listener(transport, feed), taken::push));
     noticeLeader();
     if (packets != null) {
@@ -338,6 +342,7 @@ public final class NodeServer implements AutoCloseable {
       @Override
       public void turned() {
         feed.turned();
+        accessCopy.turned();
         noticeLeader();
       }
 
@@ -397,6 +402,11 @@ public final class NodeServer implements AutoCloseable {
   /// The name and addresses of this node, as clients of etcd see them.
   public MemberAttributes attributes() {
     return attributes;
+  }
+
+  /// The token with which this node sends requests to others; null while Auth is off.
+  public @Nullable String nodeToken() {
+    return gate.access().users().nodeToken();
   }
 
   /// The address at which operators reach the node.

@@ -6,6 +6,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.raftctl.api.Address;
 import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.AuthMethods;
 import io.raftctl.server.etcd.ClusterMethods;
 import io.raftctl.server.etcd.ElectionMethods;
 import io.raftctl.server.etcd.EtcdIds;
@@ -27,17 +28,20 @@ import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Entrance;
+import io.raftctl.service.Identities;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
+import io.raftctl.service.admin.UserService;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,6 +58,7 @@ public final class NodeServices implements AutoCloseable {
   private final AdminService admin;
   private final MemberService members;
   private final TokenService tokens;
+  private final Identities identities;
   private final LeaderRequirement requirement;
   private final @Nullable StoreService store;
   private final List<RpcMethod<?, ?>> ownMethods = new ArrayList<>();
@@ -82,6 +87,8 @@ public final class NodeServices implements AutoCloseable {
     this.admin = new AdminService(served, peers);
     this.members = new MemberService(served, peers, introduced);
     this.tokens = new TokenService(served, commands, admin);
+    tokens.start(background, InstantSource.system());
+    this.identities = new Identities(node, settings.loginLifetime(), InstantSource.system());
     this.requirement = new LeaderRequirement(node, background);
     ownMethods.addAll(new CommandMethods(commands, io).all());
     ownMethods.addAll(new AdminMethods(served, members).all());
@@ -98,6 +105,9 @@ public final class NodeServices implements AutoCloseable {
     store.startUpkeep(
         new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()), log);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
+    UserService users = new UserService(commands, admin, leader, identities.logins(), log);
+    users.start(background);
+    etcdMethods.addAll(new AuthMethods(users, store, link, ids).all());
     etcdMethods.addAll(new LeaseMethods(store, ids).all());
     etcdMethods.add(new WatchMethod(store.watches(), ids).method());
     etcdMethods.addAll(new ElectionMethods(store, admission, ids).all());
@@ -130,6 +140,10 @@ public final class NodeServices implements AutoCloseable {
   /// Null if a program is the state machine.
   public @Nullable StoreService store() {
     return store;
+  }
+
+  public Identities identities() {
+    return identities;
   }
 
   CommandService commands() {

@@ -7,6 +7,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.grpc.PeerAdmin;
+import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
@@ -149,7 +150,13 @@ final class Registration implements AutoCloseable {
         switch (problem.code()) {
           case DENIED, INVALID, NOT_FOUND -> {
             // Another node may listen at a member's address, so a refusal does not stop a member.
-            if (mayBeMember(status) || mayBeMember(served.node().status())) {
+            // With Auth on, the leader sends the log and the nodes' token once an operator has
+            // added this node.
+            boolean lacksToken = problem.message().equals(Refusal.withoutUser().message());
+            if (lacksToken) {
+              limitedLog.log(
+                  "Auth is on, so this node waits until 'raftctl member add' has added it");
+            } else if (mayBeMember(status) || mayBeMember(served.node().status())) {
               complain(status, address, problem);
             } else {
               expelled.accept(

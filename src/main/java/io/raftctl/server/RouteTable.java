@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import static io.raftctl.security.ClientRole.BREAK;
+import static io.raftctl.security.ClientRole.METRICS;
 import static io.raftctl.security.ClientRole.OPERATE;
 import static io.raftctl.security.ClientRole.READ;
 import static io.raftctl.security.ClientRole.WRITE;
@@ -10,6 +11,7 @@ import static io.raftctl.server.http.Route.Trait.SHOWS_ALL_KEYS;
 import static io.raftctl.server.http.Route.Trait.STORE;
 import static io.raftctl.server.http.Route.Trait.TEXT;
 import static io.raftctl.server.http.Route.Trait.WAITS;
+import static io.raftctl.server.http.Route.Trait.WITHOUT_USER;
 import static io.raftctl.server.http.Route.blocking;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -45,8 +47,17 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
   private static final List<String> OF_THE_PAGE =
       List.of("/v1/events", "/v1/cluster", "/v1/submit", "/v1/block", "/v1/unblock");
 
-  Routes forClients(AccessControl access) {
+  /// The routes with which a new member of `raftctl etcd` finds its id.
+  private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
+
+  /// @param servesNewMembers whether it is the port for the members of `raftctl etcd`
+  Routes forClients(AccessControl access, boolean servesNewMembers) {
     List<Route> table = new ArrayList<>(own());
+    table.replaceAll(
+        route ->
+            servesNewMembers && FOR_NEW_MEMBERS.contains(route.pattern())
+                ? route.with(WITHOUT_USER)
+                : route);
     table.addAll(monitoring());
     StoreService store = services.store();
     if (store != null) {
@@ -60,10 +71,12 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
               blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
               blocking("PUT /kv/*", WRITE, keys::put).takes("lease").with(STORE),
               blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
-              // The method behind a path of the gateway may need another role.
-              Route.of("* /v3/*", READ, gateway::answer).takesAny(),
-              Route.of("* /v3beta/*", READ, gateway::answer).takesAny(),
-              quick("GET /version", READ, () -> RouteResponse.json(200, version)).takesAny()));
+              // The method behind a path of the gateway checks the user and the role.
+              Route.of("* /v3/*", READ, gateway::answer).takesAny().with(WITHOUT_USER),
+              Route.of("* /v3beta/*", READ, gateway::answer).takesAny().with(WITHOUT_USER),
+              quick("GET /version", READ, () -> RouteResponse.json(200, version))
+                  .takesAny()
+                  .with(WITHOUT_USER)));
     }
     table.add(unknown());
     return new Router(table, access, served::hosts);
@@ -99,16 +112,16 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.
   private List<Route> monitoring() {
-    Route metrics = blocking("GET /metrics", READ, this::metrics).takesAny();
+    Route metrics = blocking("GET /metrics", METRICS, this::metrics).takesAny();
     StoreService store = services.store();
     if (store == null) {
       return List.of(metrics);
     }
     HealthProbe probe = new HealthProbe(served, store, services.admin());
     List<Route> table = new ArrayList<>(List.of(metrics));
-    table.add(Route.of("GET /health", READ, probe::health).takesAny());
+    table.add(Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER));
     for (String path : List.of("/livez", "/livez/*", "/readyz", "/readyz/*")) {
-      table.add(blocking("* " + path, READ, probe::checks).takesAny().with(TEXT));
+      table.add(blocking("* " + path, READ, probe::checks).takesAny().with(TEXT, WITHOUT_USER));
     }
     return table;
   }
@@ -116,6 +129,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
   /// A port for monitoring is often open to more hosts than the other ports, so it has few routes.
   Routes forMonitoring(AccessControl access) {
     List<Route> table = new ArrayList<>(monitoring());
+    table.replaceAll(route -> route.with(WITHOUT_USER));
     table.add(unknown("/metrics, /health, /livez and /readyz"));
     return new Router(table, access, served::hosts);
   }
@@ -142,7 +156,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
                 BREAK,
                 (request, _) -> MachineRoutes.clock(request, faults.machine().clock())),
             tool("/status", READ, (_, _) -> ok(served.report().json())),
-            tool("/metrics", READ, this::metrics),
+            tool("/metrics", METRICS, this::metrics),
             tool("/test", null, (_, _) -> line(204, "")),
             tool("/livez", null, (_, _) -> tools.live()),
             tool("/readyz", null, (_, _) -> tools.ready()),

@@ -1,40 +1,88 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.node.Node;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
-import io.raftctl.security.Tokens;
-import io.raftctl.statemachine.token.AccessToken;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which client may send which request, over HTTP and gRPC.
 ///
 /// If a request has a token, only the token decides its permissions, even if the client also has a
 /// certificate. An unknown token from a cookie is ignored if its client has a certificate or needs
-/// none.
+/// none. With Auth on, a client without a token is the user that its certificate names.
 ///
-/// @param isRequired whether each client needs a certificate or a token
-/// @param log receives a line for each act of an operator with a certificate or a token
-public record AccessControl(Node node, boolean isRequired, Consumer<String> log) {
+/// @param log receives a line for each act of an operator with an identity
+public record AccessControl(Identities identities, Port port, Consumer<String> log) {
   private static final int DETAILS_CHARS_MAX = 1000;
 
-  /// @return the client, whose permissions include the needed role
+  /// The rules of a port.
+  ///
+  /// @param needsProof whether each client needs a certificate or a token
+  /// @param takesPasswords whether a login counts as such a proof
+  /// @param isOfNode whether a certificate stands for a node here, and not for a user
+  public record Port(
+      boolean needsProof, boolean takesPasswords, Predicate<CertifiedName> isOfNode) {
+    /// A port for clients only. As in etcd, a password does not replace a certificate.
+    public static Port forClients(boolean needsCertificate) {
+      return new Port(needsCertificate, false, _ -> false);
+    }
+  }
+
+  /// @return the client, whose permissions include the needed role. Its check fails as soon as the
+  ///   permissions change, because the keys of its request were compared with the old ones
   /// @throws RequestException if the client may not send this request
   public Caller admit(Credentials client, ClientRole needed, Entrance entrance) {
-    return new Caller(entrance, check(client, needed), () -> check(client, needed));
+    Permissions granted = check(client, needed);
+    return new Caller(
+        entrance,
+        granted,
+        () -> {
+          if (!permissions(client, false).equals(granted)) {
+            throw Refusal.OLD_PERMISSIONS.exception();
+          }
+        });
   }
 
   public Permissions check(Credentials client, ClientRole needed) {
-    Permissions permissions = permissions(client);
+    Permissions permissions = permissions(client, true);
     requireRole(permissions, needed);
     return permissions;
   }
 
+  /// Admits a request that needs no user even with Auth on, such as a login or a probe.
+  public Caller admitWithoutUser(Credentials client, Entrance entrance) {
+    Runnable check =
+        () -> {
+          if (client.hasAccessToken()) {
+            var _ = permissions(client, false);
+          } else if (!port.takesPasswords || !identities.users().isEnabled()) {
+            requireCertificate(client);
+          }
+        };
+    check.run();
+    return new Caller(entrance, Permissions.NONE, check);
+  }
+
+  /// @throws RequestException if the port needs a proof, and the client has no certificate
+  public void requireCertificate(Credentials client) {
+    if (port.needsProof && client.certificate() == null) {
+      throw new RequestException(
+          ErrorCode.DENIED,
+          "this cluster answers only clients with a certificate or a token",
+          "give --tls-cert and --tls-key, or --token-file");
+    }
+  }
+
   public static void requireRole(Permissions permissions, ClientRole needed) {
+    if (!permissions.allow(needed) && permissions.isUser()) {
+      throw Refusal.PERMISSION_DENIED.explainedAs(
+          ErrorCode.DENIED,
+          "this needs the role '%s', which %s does not have"
+              .formatted(needed.text(), permissions.holder()),
+          "use a user with the role root, and a certificate that has this role or none");
+    }
     if (!permissions.allow(needed)) {
       throw new RequestException(
           ErrorCode.DENIED,
@@ -55,7 +103,10 @@ public record AccessControl(Node node, boolean isRequired, Consumer<String> log)
   /// @param request the route or the method
   /// @param details the members, tokens or links that it concerns, in one line; may be empty
   public void logAct(Credentials client, Permissions permissions, String request, String details) {
-    boolean isNamed = !permissions.equals(Permissions.ALL);
+    boolean isNamed =
+        !permissions.equals(Permissions.ALL)
+            && !permissions.equals(Permissions.NODE)
+            && client.onBehalfOf() == null;
     if (isNamed && !isOfNode(client, request)) {
       String front =
           details.length() <= DETAILS_CHARS_MAX
@@ -75,64 +126,47 @@ public record AccessControl(Node node, boolean isRequired, Consumer<String> log)
         && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));
   }
 
-  private Permissions permissions(Credentials client) {
+  /// @param isNew whether the request has just arrived
+  private Permissions permissions(Credentials client, boolean isNew) {
+    boolean hasAuth = identities.users().isEnabled();
     String token = client.token();
-    if (token == null) {
-      return withoutToken(client);
-    }
-    try {
-      return ofToken(token, client.isPrivate());
-    } catch (RequestException refusal) {
-      if (client.isCookie() && (!isRequired || client.certificate() != null)) {
-        return withoutToken(client);
+    if (token != null && client.hasAccessToken()) {
+      try {
+        return identities.ofToken(token, client.isPrivate());
+      } catch (RequestException refusal) {
+        if (!client.isCookie() || (client.certificate() == null && port.needsProof)) {
+          throw refusal;
+        }
+        token = null;
       }
-      throw refusal;
-    }
-  }
-
-  private Permissions withoutToken(Credentials client) {
-    if (!isRequired) {
-      return Permissions.ALL;
     }
     CertifiedName certificate = client.certificate();
+    if (!hasAuth || token == null || !port.takesPasswords) {
+      requireCertificate(client);
+    }
+    if (!hasAuth) {
+      return certificate != null && port.needsProof
+          ? Identities.ofCertificate(certificate)
+          : Permissions.ALL;
+    }
+    Permissions own = withAuth(certificate, token, isNew);
+    String user = client.onBehalfOf();
+    return user != null && own.equals(Permissions.NODE) ? identities.ofUser(user) : own;
+  }
+
+  private Permissions withAuth(
+      @Nullable CertifiedName certificate, @Nullable String login, boolean isNew) {
+    if (certificate != null && port.isOfNode.test(certificate)) {
+      return Permissions.NODE;
+    }
+    if (login != null) {
+      return identities.ofLogin(login, isNew);
+    }
     if (certificate == null) {
-      throw new RequestException(
-          ErrorCode.DENIED,
-          "this cluster answers only clients with a certificate or a token",
-          "give --tls-cert and --tls-key, or --token-file");
+      throw Refusal.withoutUser();
     }
-    return certificate.permissions();
-  }
-
-  private Permissions ofToken(String token, boolean isPrivate) {
-    if (!isPrivate) {
-      throw new RequestException(
-          ErrorCode.DENIED,
-          "a token was sent in plain text, so others may know it",
-          "revoke it with 'raftctl token revoke', and use TLS");
-    }
-    boolean knowsAll = node.hasCaughtUp(); // Asked first, because the token may arrive meanwhile.
-    AccessToken known = node.tokens().ofHash(Tokens.hash(token));
-    if (known != null) {
-      return permissions(known);
-    }
-    if (!knowsAll) {
-      throw RequestException.mayLackTokens();
-    }
-    throw new RequestException(
-        ErrorCode.DENIED,
-        "the token is unknown or revoked",
-        "'raftctl token create' makes a new one");
-  }
-
-  private static Permissions permissions(AccessToken token) {
-    Set<ClientRole> roles = EnumSet.of(ClientRole.READ);
-    for (ClientRole role : ClientRole.values()) {
-      if (token.roles().contains(role.text())) {
-        roles.add(role);
-      }
-    }
-    String name = token.name().isEmpty() ? "" : " (" + token.name() + ")";
-    return new Permissions("token " + token.id() + name, roles, token.prefix());
+    return identities
+        .ofUser(certificate.commonName())
+        .limitedBy(Identities.ofCertificate(certificate));
   }
 }

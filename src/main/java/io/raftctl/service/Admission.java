@@ -8,10 +8,9 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
 import io.raftctl.store.KeyValueStore;
-import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySet;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Lease;
 import io.raftctl.store.keyspace.Request;
@@ -41,17 +40,17 @@ public record Admission(
   /// Checks a command for the state machine, in text or as an encoded [Request].
   void checkCommand(Caller caller, byte[] command) {
     checkSize(caller, command);
-    boolean hasPrefix = !caller.permissions().prefix().isEmpty();
-    if (store == null && hasPrefix) {
-      throw outsideOfPrefix(caller); // Only a program knows the keys of its commands.
+    boolean isLimited = !caller.permissions().hasAllKeys();
+    if (store == null && isLimited) {
+      throw outsideOfKeys(caller); // Only a program knows the keys of its commands.
     }
     boolean isTyped = store != null && RequestFormat.isRequest(command);
-    Request request = isTyped || hasPrefix ? KeyValueStore.requestOf(command) : null;
+    Request request = isTyped || isLimited ? KeyValueStore.requestOf(command) : null;
     if (request instanceof Request.Settings) {
       throw RequestException.invalid("only a leader writes the settings of the store");
     }
     if (request != null) {
-      checkPrefix(caller, request);
+      checkKeys(caller, request);
       if (isTyped) {
         checkAgainstKeys(caller, request);
       }
@@ -68,7 +67,7 @@ public record Admission(
     if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
       throw Refusal.PERMISSION_DENIED.exception();
     }
-    checkPrefix(caller, request);
+    checkKeys(caller, request);
   }
 
   public void checkSize(Caller caller, byte[] command) {
@@ -80,10 +79,13 @@ public record Admission(
     }
   }
 
-  private static void checkPrefix(Caller caller, Request request) {
+  private static void checkKeys(Caller caller, Request request) {
     // The keys of its lease decide about a revocation.
-    if (!(request instanceof Request.LeaseRevoke) && !request.usesOnly(prefix(caller))) {
-      throw outsideOfPrefix(caller);
+    Permissions client = caller.permissions();
+    if (!client.hasAllKeys()
+        && !(request instanceof Request.LeaseRevoke)
+        && !request.usesOnly(client.readable(), client.writable())) {
+      throw outsideOfKeys(caller);
     }
   }
 
@@ -111,15 +113,14 @@ public record Admission(
     }
   }
 
-  /// A client with a prefix may use a lease if all keys of the lease begin with the prefix.
-  /// Otherwise it could end the lease, or attach a key because of which other clients can no longer
-  /// renew it.
+  /// A client may use a lease if it may write all keys of the lease. Otherwise it could end the
+  /// lease, or attach a key because of which other clients can no longer renew it.
   ///
   /// Only a leader that has caught up knows all keys of a lease. A key that another client attaches
   /// after this check does not count.
   public void checkLeases(Caller caller, List<Long> leases) {
     Permissions client = caller.permissions();
-    if (store == null || leases.isEmpty() || client.prefix().isEmpty()) {
+    if (store == null || leases.isEmpty() || client.writable().isAll()) {
       return;
     }
     NodeStatus now = node.status();
@@ -133,41 +134,66 @@ public record Admission(
           "try again");
     }
     KeySpace keys = store.keySpace();
-    if (keys != null && !keys.leasesAreWithin(prefix(caller), leases)) {
-      throw denied(
-          caller,
-          "%s may only use leases whose keys all begin with '%s'"
-              .formatted(client.holder(), client.prefix()),
-          "'raftctl lease grant' makes a new lease");
+    for (long id : leases) {
+      Lease lease = keys == null ? null : keys.leases().get(id);
+      if (lease != null && !client.writable().covers(lease.keys())) {
+        throw denied(
+            caller,
+            client.isUser()
+                ? client.holder() + " may not write all keys of the lease"
+                : "%s may only use leases whose keys all begin with '%s'"
+                    .formatted(client.holder(), client.prefix()),
+            "'raftctl lease grant' makes a new lease");
+      }
     }
   }
 
-  /// Whether a list shows a lease to a client. A client with a prefix sees only leases of its own
-  /// keys. A lease without keys may be for the next key of any client.
+  /// Checks at the last moment that the client of a write still has its permissions. A new leader
+  /// may not have applied the last change of the users yet.
+  void checkUser(Caller caller) {
+    if (node.access().users().isUsed() && !caller.permissions().equals(Permissions.NODE)) {
+      if (node.status().leads() && !node.hasCaughtUp()) {
+        throw RequestException.mayLackTokens();
+      }
+      caller.checkAgain();
+    }
+  }
+
+  /// Whether a list shows a lease to a client. A client with limited keys sees only leases of the
+  /// keys that it may read. A lease without keys may be for the next key of any client.
   public static boolean mayList(Caller caller, Lease lease) {
-    Bytes prefix = prefix(caller);
-    return prefix.isEmpty() || (!lease.keys().isEmpty() && lease.isWithin(prefix));
+    KeySet readable = caller.permissions().readable();
+    return readable.isAll() || (!lease.keys().isEmpty() && readable.covers(lease.keys()));
   }
 
   public static boolean mayRead(Caller caller, KeyRange keys) {
-    return keys.isWithin(prefix(caller));
+    return caller.permissions().readable().covers(keys);
   }
 
   public static void checkRead(Caller caller, KeyRange keys) {
     if (!mayRead(caller, keys)) {
-      throw outsideOfPrefix(caller);
+      throw outsideOfKeys(caller);
     }
   }
 
   /// Checks a request whose answer may contain any key or command of the cluster.
   public static void checkAllKeys(Caller caller) {
     Permissions client = caller.permissions();
-    if (!client.prefix().isEmpty()) {
+    if (client.isUser()) {
+      checkRead(caller, KeyRange.ALL);
+    } else if (!client.readable().isAll()) {
       throw new RequestException(
           ErrorCode.DENIED,
           "%s may only use keys that begin with '%s', and this shows all keys"
               .formatted(client.holder(), client.prefix()),
           "use a token without --prefix");
+    }
+  }
+
+  /// Checks a request that etcd answers only for root, and that other clients may send as readers.
+  public static void checkRootIfUser(Caller caller) {
+    if (caller.permissions().isUser()) {
+      AccessControl.requireRole(caller.permissions(), ClientRole.OPERATE);
     }
   }
 
@@ -195,10 +221,6 @@ public record Admission(
         && store.quotaPermille() < 1000;
   }
 
-  private static Bytes prefix(Caller caller) {
-    return Bytes.of(caller.permissions().prefix());
-  }
-
   /// Clients of etcd recognize the refusal by its text, so only raftctl's own get the reason.
   private static RequestException denied(Caller caller, String message, String hint) {
     return caller.entrance() == Entrance.RAFTCTL
@@ -206,8 +228,14 @@ public record Admission(
         : Refusal.PERMISSION_DENIED.exception();
   }
 
-  private static RequestException outsideOfPrefix(Caller caller) {
+  private static RequestException outsideOfKeys(Caller caller) {
     Permissions client = caller.permissions();
+    if (client.isUser()) {
+      return denied(
+          caller,
+          client.holder() + " lacks the permission for these keys",
+          "'etcdctl role grant-permission' gives it to a role of the user");
+    }
     return denied(
         caller,
         "%s may only use keys that begin with '%s'".formatted(client.holder(), client.prefix()),

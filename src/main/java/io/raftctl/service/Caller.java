@@ -1,7 +1,6 @@
 package io.raftctl.service;
 
 import io.raftctl.api.RequestId;
-import io.raftctl.security.Permissions;
 import io.raftctl.service.budget.RequestMemory;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// The client of a request, with the choices that every entrance lets it make.
 ///
 /// @param permissions the permissions at the arrival of the request
-/// @param check throws a [RequestException] if the client has lost them since
+/// @param check throws a [RequestException] if the client has other ones now
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
 /// @param memory the part of the node's budget that the request may use
@@ -21,7 +20,7 @@ public record Caller(
     Duration timeout,
     RequestMemory memory) {
   /// The node itself.
-  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.ALL, () -> {});
+  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.NODE, () -> {});
 
   public Caller(Entrance entrance, Permissions permissions, Runnable check) {
     this(entrance, permissions, check, null, entrance.timeout(), RequestMemory.UNLIMITED);
@@ -48,12 +47,9 @@ public record Caller(
 
   /// This caller as a node that passes on the request of another client.
   ///
-  /// @param prefix the prefix of that client's keys. A caller that has a prefix keeps its own
+  /// @param prefix the prefix of that client's keys. A caller with limited keys keeps its own
   public Caller passingOn(String prefix) {
-    Permissions limited =
-        permissions.prefix().isEmpty()
-            ? new Permissions(permissions.holder(), permissions.roles(), prefix)
-            : permissions;
+    Permissions limited = permissions.hasAllKeys() ? permissions.within(prefix) : permissions;
     return new Caller(Entrance.PASSED_ON, limited, check, writeId, timeout, memory);
   }
 }

@@ -11,6 +11,7 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
@@ -20,6 +21,7 @@ import io.raftctl.store.ReadableText;
 import io.raftctl.store.keyspace.Request;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -58,6 +60,7 @@ public record CommandService(
       Caller caller, @Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
     AccessControl.requireRole(caller.permissions(), ClientRole.WRITE);
     check(caller, command);
+    admission.checkUser(caller);
     propose(header, command, caller.timeout(), done);
   }
 
@@ -71,9 +74,17 @@ public record CommandService(
   /// @param command the encoded request
   public void submit(
       Caller caller, Request request, byte[] command, Duration timeout, Consumer<Answer> done) {
+    admission.checkUser(caller);
     admission.checkAgainstKeys(caller, request);
     RequestId id = caller.writeId();
     propose(id == null ? null : firstTry(id), command, timeout, done);
+  }
+
+  /// Submits a change of the tokens or the users. The caller has checked the client's roles.
+  public void submit(Caller caller, AccessChange change, Consumer<Answer> done) {
+    admission.checkUser(caller);
+    RequestId id = Objects.requireNonNullElseGet(caller.writeId(), this::newId);
+    node.submit(new SessionCommand.ChangeAccess(firstTry(id), change), caller.timeout(), done);
   }
 
   private void propose(
@@ -127,7 +138,27 @@ public record CommandService(
           "submit it as a command");
     }
     check(caller, command);
-    node.read(command, consistency, caller.timeout(), delayed, done);
+    long changedAt = node.access().changedAt();
+    node.read(
+        command,
+        consistency,
+        caller.timeout(),
+        delayed,
+        answer ->
+            done.accept(
+                node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer)));
+  }
+
+  /// A node may learn of a revocation only while it catches up for a read.
+  private static Answer ifAllowed(Caller caller, Answer answer) {
+    try {
+      caller.checkAgain();
+      return answer;
+    } catch (RequestException refusal) {
+      return refusal.code() == ErrorCode.DENIED
+          ? new Answer.Denied(refusal.message(), refusal.hint())
+          : new Answer.Unavailable(refusal.message());
+    }
   }
 
   /// The outcome of an earlier request. A result of the store is given as readable text.

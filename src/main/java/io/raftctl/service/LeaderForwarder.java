@@ -101,6 +101,9 @@ public final class LeaderForwarder {
     private final CompletableFuture<A> result = new CompletableFuture<>();
     private volatile boolean hasWaited;
 
+    /// Whether an earlier attempt of this write may have been applied.
+    private volatile boolean isInDoubt;
+
     Call(Caller caller, boolean writes, Local<A> local, @Nullable Remote<A> remote) {
       this.caller = caller;
       this.writes = writes;
@@ -185,7 +188,11 @@ public final class LeaderForwarder {
     }
 
     private void fail(Throwable failure) {
-      if (!mayTryAgain(failure)) {
+      RequestException problem = failure instanceof RequestException it ? it : null;
+      isInDoubt |= writes && (problem == null || problem.code() == ErrorCode.INDETERMINATE);
+      if (isInDoubt && problem != null && problem.concernsPermissions()) {
+        timeOut(); // The refusal would say that the write was not applied.
+      } else if (!mayTryAgain(failure)) {
         result.completeExceptionally(failure);
       } else if (left().compareTo(PAUSE) > 0) {
         hasWaited = true;

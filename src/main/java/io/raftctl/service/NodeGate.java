@@ -13,8 +13,8 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.TokenTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,11 +26,14 @@ public final class NodeGate implements Node {
   private static final Answer STARTING = new Answer.Unavailable("the node is starting");
 
   private final NodeId id;
+  private final AccessTable copy;
   private final NodeCounters none = new NodeCounters();
   private volatile @Nullable Node node;
 
-  public NodeGate(NodeId id) {
+  /// @param copy the tokens and users that the node knew before its start
+  public NodeGate(NodeId id, AccessTable copy) {
     this.id = id;
+    this.copy = copy;
   }
 
   public void open(Node started) {
@@ -131,9 +134,14 @@ public final class NodeGate implements Node {
   }
 
   @Override
-  public TokenTable tokens() {
+  public AccessTable access() {
     Node there = node;
-    return there == null ? TokenTable.EMPTY : there.tokens();
+    if (there == null) {
+      return copy;
+    }
+    boolean isCurrent = there.hasCaughtUpOnce();
+    AccessTable applied = there.access();
+    return isCurrent || applied.changedAt() >= copy.changedAt() ? applied : copy;
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.statemachine.access.UserRefusal;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.StoreException;
 
 /// The reasons for which a request to the store fails. The texts are those of etcd 3.4, because its
@@ -36,6 +38,39 @@ public enum Refusal {
   WATCH_CANCELED(ErrorCode.CANCELLED, "watch canceled", ""),
   PERMISSION_DENIED(
       ErrorCode.DENIED, "permission denied", "use another token (docs/operate/security.md)"),
+  USER_EMPTY(ErrorCode.INVALID, "user name is empty"),
+  INVALID_LOGIN(ErrorCode.DENIED, "invalid auth token", "log in again"),
+  WRONG_PASSWORD(ErrorCode.DENIED, "authentication failed, invalid user ID or password", ""),
+
+  /// After exactly this answer, clients with a password go on without one.
+  AUTH_OFF(ErrorCode.NEGATIVE, "authentication is not enabled", ""),
+
+  /// The permissions of a client have changed during its request. Etcd itself lets a watch go on.
+  OLD_PERMISSIONS(ErrorCode.UNAVAILABLE, "revision of auth store is old", "try again"),
+
+  USER_EXISTS(ErrorCode.NEGATIVE, "user name already exists", ""),
+  USER_NOT_FOUND(ErrorCode.NEGATIVE, "user name not found", ""),
+  ROLE_EMPTY(ErrorCode.INVALID, "role name is empty"),
+  ROLE_EXISTS(ErrorCode.NEGATIVE, "role name already exists", ""),
+  ROLE_NOT_FOUND(ErrorCode.NEGATIVE, "role name not found", ""),
+  ROLE_NOT_GRANTED(ErrorCode.NEGATIVE, "role is not granted to the user", ""),
+  PERMISSION_NOT_GRANTED(ErrorCode.NEGATIVE, "permission is not granted to the role", ""),
+  ROOT_MISSING(ErrorCode.NEGATIVE, "root user does not exist", ""),
+  ROOT_WITHOUT_ROLE(ErrorCode.NEGATIVE, "root user does not have root role", ""),
+  INVALID_USER_CHANGE(ErrorCode.INVALID, "invalid auth management"),
+
+  /// Etcd itself has no such limits.
+  TOO_MANY_USERS(
+      ErrorCode.NEGATIVE,
+      "the limits are "
+          + UserTable.NAMES_MAX
+          + " users and as many roles, "
+          + UserTable.ROLES_OF_USER_MAX
+          + " roles of a user, and "
+          + UserTable.GRANTS_OF_ROLE_MAX
+          + " permissions of a role",
+      ""),
+
   NOT_FOR_LEARNERS(ErrorCode.UNAVAILABLE, "rpc not supported for learner", "ask a voter"),
   NO_LEADER(ErrorCode.UNAVAILABLE, "no leader", "try again"),
   STOPPED(ErrorCode.UNAVAILABLE, "server stopped", "try again"),
@@ -82,6 +117,30 @@ public enum Refusal {
   /// The same refusal, which raftctl's own clients get in other words.
   RequestException explainedAs(ErrorCode ownCode, String message, String ownHint) {
     return new RequestException(new Problem(ownCode, message, ownHint), this, text);
+  }
+
+  public static RequestException withoutUser() {
+    return USER_EMPTY.explainedAs(
+        ErrorCode.DENIED,
+        "Auth is on, and the request has no user",
+        "give --user and --password-file, or --token-file");
+  }
+
+  public static Refusal of(UserRefusal refusal) {
+    return switch (refusal) {
+      case USER_EMPTY -> USER_EMPTY;
+      case USER_EXISTS -> USER_EXISTS;
+      case USER_NOT_FOUND -> USER_NOT_FOUND;
+      case ROLE_EMPTY -> ROLE_EMPTY;
+      case ROLE_EXISTS -> ROLE_EXISTS;
+      case ROLE_NOT_FOUND -> ROLE_NOT_FOUND;
+      case ROLE_NOT_GRANTED -> ROLE_NOT_GRANTED;
+      case PERMISSION_NOT_GRANTED -> PERMISSION_NOT_GRANTED;
+      case ROOT_MISSING -> ROOT_MISSING;
+      case ROOT_WITHOUT_ROLE -> ROOT_WITHOUT_ROLE;
+      case INVALID -> INVALID_USER_CHANGE;
+      case TOO_MANY -> TOO_MANY_USERS;
+    };
   }
 
   public static Refusal of(StoreException refusal) {

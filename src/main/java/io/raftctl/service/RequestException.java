@@ -43,7 +43,7 @@ public final class RequestException extends RuntimeException {
 
   /// Shortens a message and replaces control characters. A message may quote a client, and is sent
   /// in one line or in a header of gRPC.
-  private static String oneLine(String message) {
+  static String oneLine(String message) {
     String front =
         message.length() <= MESSAGE_CHARS_MAX
             ? message
@@ -176,6 +176,13 @@ public final class RequestException extends RuntimeException {
 
   public ErrorCode code() {
     return problem.code();
+  }
+
+  /// Whether the client was refused because of its identity or its permissions.
+  public boolean concernsPermissions() {
+    return code() == ErrorCode.DENIED
+        || refusal == Refusal.USER_EMPTY
+        || refusal == Refusal.OLD_PERMISSIONS;
   }
 
   public String message() {

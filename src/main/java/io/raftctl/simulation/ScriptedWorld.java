@@ -405,7 +405,7 @@ public final class ScriptedWorld {
       case SessionCommand.Plain plain -> new String(plain.command(), UTF_8);
       case SessionCommand.Once once -> new String(once.command(), UTF_8);
       case SessionCommand.Cancel cancel -> "cancel " + cancel.id();
-      case SessionCommand.ChangeTokens tokens -> "change tokens " + tokens.id();
+      case SessionCommand.ChangeAccess tokens -> "change tokens " + tokens.id();
     };
   }
 

@@ -15,8 +15,8 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.simulation.config.NodeConfig;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.TokenTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -148,8 +148,8 @@ final class ServedRun implements Node {
 
   /// No simulated client creates tokens.
   @Override
-  public TokenTable tokens() {
-    return TokenTable.EMPTY;
+  public AccessTable access() {
+    return AccessTable.EMPTY;
   }
 
   @Override

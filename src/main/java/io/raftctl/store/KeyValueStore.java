@@ -230,7 +230,7 @@ public final class KeyValueStore implements StoreMachine {
           ? RequestFormat.decode(command)
           : switch (StoreCommand.parse(command)) {
             case Operation operation -> operation.request();
-            case Incr incr -> Request.Put.of(incr.key(), Bytes.EMPTY);
+            case Incr incr -> new Request.Put(incr.key(), Bytes.EMPTY, 0, true, false, false);
             case Keys keys -> Request.Range.of(KeyRange.prefix(keys.prefix()));
             case NotUnderstood _ -> null;
           };

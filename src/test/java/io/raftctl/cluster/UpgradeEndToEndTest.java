@@ -45,7 +45,7 @@ class UpgradeEndToEndTest {
   private static final List<String> ALL = List.of("1", "2", "3");
   private static final List<String> HOSTS = List.of(LocalCluster.HOST);
   private static final String TOKEN = Tokens.hash(Tokens.create());
-  private static final TokenList.Token READER = new TokenList.Token("", "", List.of("read"), "");
+  private static final TokenList.Token READER = new TokenList.Token("", "", List.of("read"), "", 0);
 
   @TempDir private Path folder;
   private final Set<String> upgraded = new TreeSet<>();
@@ -115,7 +115,7 @@ class UpgradeEndToEndTest {
         if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
           ClusterClient hasty =
               new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
-          assertThatThrownBy(() -> new AdminClient(hasty).createToken(TOKEN, READER))
+          assertThatThrownBy(() -> new AdminClient(hasty).createToken(TOKEN, READER, null))
               .as("a token while old nodes run")
               .hasMessageContaining("earlier release");
         }
@@ -133,7 +133,7 @@ class UpgradeEndToEndTest {
     }
 
     // The cluster writes new formats now.
-    assertThat(new AdminClient(client).createToken(TOKEN, READER).tokens()).hasSize(1);
+    assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
     Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
     assertThat(Files.readString(last.log())).contains("upgrade this node");

@@ -11,10 +11,10 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.RestoreEntry;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
@@ -60,8 +60,8 @@ class EntryJsonTest {
   @Test
   void changeOfTokensNamesOnlyTheId() {
     AccessToken token = new AccessToken("ab".repeat(32), "name", List.of("read"), "prefix");
-    TokenChange create = new TokenChange.Create(token);
-    assertThat(json(new SessionCommand.ChangeTokens(RequestHeader.first(ID, 0), create)))
+    AccessChange create = new AccessChange.CreateToken(token);
+    assertThat(json(new SessionCommand.ChangeAccess(RequestHeader.first(ID, 0), create)))
         .containsEntry("kind", "tokens")
         .containsEntry("description", "token create abababab");
   }

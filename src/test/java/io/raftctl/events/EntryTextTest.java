@@ -7,10 +7,10 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
@@ -33,8 +33,8 @@ class EntryTextTest {
         new AccessToken("ab".repeat(32), "n".repeat(64), List.of("read"), "p".repeat(1000));
     assertThat(
             text(
-                new SessionCommand.ChangeTokens(
-                    RequestHeader.first(ID, 0), new TokenChange.Create(token))))
+                new SessionCommand.ChangeAccess(
+                    RequestHeader.first(ID, 0), new AccessChange.CreateToken(token))))
         .isEqualTo("change of tokens");
     Request put =
         new Request.Put(Bytes.of("app/é"), Bytes.of("v".repeat(1000)), 0, false, false, false);

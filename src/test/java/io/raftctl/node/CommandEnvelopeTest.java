@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CommandEnvelopeTest {
   private static final RequestId ID = new RequestId(0xc0ffee, 7);
   private static final byte[] COMMAND = {1, 2, 3};
-  private static final TokenChange REVOKE = new TokenChange.Revoke("abcdefgh");
+  private static final AccessChange REVOKE = new AccessChange.RevokeToken("abcdefgh");
 
   @Test
   void bytesOfEachKindStayTheSame() {
@@ -35,7 +35,7 @@ class CommandEnvelopeTest {
                 + "010203");
     assertThat(hex(new SessionCommand.Cancel(ID, 9)))
         .isEqualTo("0202" + "0000000000c0ffee" + "0000000000000007" + "0000000000000009");
-    assertThat(hex(new SessionCommand.ChangeTokens(new RequestHeader(ID, 9, 5, 6), REVOKE)))
+    assertThat(hex(new SessionCommand.ChangeAccess(new RequestHeader(ID, 9, 5, 6), REVOKE)))
         .isEqualTo(
             "0203"
                 + "0000000000c0ffee"
@@ -68,8 +68,8 @@ class CommandEnvelopeTest {
               assertThat(once.command()).isEqualTo(COMMAND);
             });
     AccessToken token = new AccessToken("ab".repeat(32), "ann", List.of("read", "write"), "p");
-    for (TokenChange change : List.of(REVOKE, new TokenChange.Create(token))) {
-      SessionCommand tokens = new SessionCommand.ChangeTokens(header, change);
+    for (AccessChange change : List.of(REVOKE, new AccessChange.CreateToken(token))) {
+      SessionCommand tokens = new SessionCommand.ChangeAccess(header, change);
       assertThat(CommandEnvelope.decode(CommandEnvelope.encode(tokens))).isEqualTo(tokens);
     }
     SessionCommand cancel = new SessionCommand.Cancel(ID, 9);

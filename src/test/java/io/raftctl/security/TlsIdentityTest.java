@@ -5,6 +5,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.service.Identities;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -98,8 +99,9 @@ class TlsIdentityTest {
         "joe", new CertifiedName(List.of(), List.of(), List.of(), Set.of()), Duration.ofDays(1));
     CertifiedName joe =
         CertifiedName.of(PemFile.certificates(folder.resolve("joe.crt")).getFirst());
-    assertThat(joe.permissions().holder()).isEqualTo("client CN=joe");
-    assertThat(joe.permissions().allow(ClientRole.BREAK)).isTrue();
+    assertThat(joe.toString()).isEqualTo("client CN=joe");
+    assertThat(joe.commonName()).isEqualTo("joe");
+    assertThat(Identities.ofCertificate(joe).allow(ClientRole.BREAK)).isTrue();
   }
 
   @Test

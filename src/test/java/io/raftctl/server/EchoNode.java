@@ -21,11 +21,11 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.repair.Damage;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.TokenTable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class EchoNode implements Node {
   public volatile @Nullable String halted;
   public volatile boolean closed;
   public volatile boolean diskFull;
-  public volatile TokenTable tokens = TokenTable.EMPTY;
+  public volatile AccessTable access = AccessTable.EMPTY;
   public volatile boolean caughtUp = true;
   public volatile boolean caughtUpOnce = true;
 
@@ -133,7 +133,7 @@ public final class EchoNode implements Node {
     return switch (command) {
       case SessionCommand.Plain plain -> plain.command();
       case SessionCommand.Once once -> once.command();
-      case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> new byte[0];
+      case SessionCommand.Cancel _, SessionCommand.ChangeAccess _ -> new byte[0];
     };
   }
 
@@ -220,7 +220,7 @@ public final class EchoNode implements Node {
                     new SessionMachine.State(
                         target -> target.write(log),
                         new SessionTable(SessionLimits.DEFAULT),
-                        tokens)));
+                        access)));
           }
         });
   }
@@ -293,8 +293,8 @@ public final class EchoNode implements Node {
   }
 
   @Override
-  public TokenTable tokens() {
-    return tokens;
+  public AccessTable access() {
+    return access;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.service.NodeGate;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
@@ -32,7 +33,7 @@ class KnownMembersAdmissionTest {
   private static final NodeId FOUR = new NodeId("4");
 
   private final EchoNode node = new EchoNode(FOUR);
-  private final NodeGate gate = new NodeGate(FOUR);
+  private final NodeGate gate = new NodeGate(FOUR, AccessTable.EMPTY);
   private final IoThread io = new IoThread("io-4");
   private final KnownMembers knownMembers =
       new KnownMembers(TestServer.settings("4", Map.of()), gate);

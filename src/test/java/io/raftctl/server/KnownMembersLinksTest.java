@@ -8,6 +8,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.packets.PacketFilter.Peer;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;
@@ -34,7 +35,7 @@ class KnownMembersLinksTest {
   @BeforeEach
   void meetTwo() {
     NodeSettings settings = TestServer.settings("1", Map.of("2", at("two", 1)));
-    NodeGate gate = new NodeGate(ONE);
+    NodeGate gate = new NodeGate(ONE, AccessTable.EMPTY);
     gate.open(node);
     knownMembers = new KnownMembers(settings, gate);
     transport =

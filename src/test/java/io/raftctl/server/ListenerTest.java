@@ -64,7 +64,8 @@ class ListenerTest {
         standard.quotaBytes(),
         0,
         standard.retention(),
-        standard.progressInterval());
+        standard.progressInterval(),
+        EtcdSettings.DEFAULT.loginLifetime());
   }
 
   private NodeServer start(EtcdSettings settings) throws StartException {

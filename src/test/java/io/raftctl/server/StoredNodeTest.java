@@ -18,13 +18,14 @@ import io.raftctl.security.Tokens;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.TestAccess;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.testing.Await;
 import java.io.IOException;
@@ -190,13 +191,13 @@ class StoredNodeTest {
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
     submit(new SessionCommand.Plain(new RequestId(1, 1), "put k v".getBytes(UTF_8)));
     submit(
-        new SessionCommand.ChangeTokens(
-            RequestHeader.first(new RequestId(2, 1), 0), new TokenChange.Create(known)));
+        new SessionCommand.ChangeAccess(
+            RequestHeader.first(new RequestId(2, 1), 0), new AccessChange.CreateToken(known)));
     stop();
 
     AtomicBoolean released = new AtomicBoolean();
     Node restarted = start(new HeldStore(new KeyValueStore(), released));
-    AccessControl access = new AccessControl(restarted, true, _ -> {});
+    AccessControl access = TestAccess.of(restarted, true, _ -> {});
     Credentials client = new Credentials(null, token, true);
     Await.until("the node leads", () -> restarted.status().leader() != null);
     assertThatThrownBy(() -> access.check(client, ClientRole.READ))

@@ -7,12 +7,11 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -36,8 +35,8 @@ class AccessControlTest {
     node.leader = new NodeId("1");
     AccessToken known =
         new AccessToken(Tokens.hash(token), "backup", List.of("operate", "later"), "");
-    node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
-    access = new AccessControl(node, true, log::add);
+    node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
+    access = TestAccess.of(node, true, log::add);
   }
 
   @AfterEach
@@ -92,30 +91,33 @@ class AccessControlTest {
   @Test
   void unknownCookieIsIgnoredWhereNoTokenIsNeeded() throws Exception {
     String foreign = Tokens.create();
-    AccessControl open = new AccessControl(node, false, log::add);
-    Credentials nobody = new Credentials(null, foreign, true, true);
+    AccessControl open = TestAccess.of(node, false, log::add);
+    Credentials nobody = new Credentials(null, foreign, true, true, null);
     assertThat(open.check(nobody, ClientRole.BREAK)).isEqualTo(Permissions.ALL);
     open.logAct(nobody, Permissions.ALL, "the request", "");
     assertThat(log).isEmpty();
-    assertThat(access.check(new Credentials(ANN, foreign, true, true), ClientRole.WRITE).holder())
+    assertThat(
+            access
+                .check(new Credentials(ANN, foreign, true, true, null), ClientRole.WRITE)
+                .holder())
         .isEqualTo("client ann");
     assertThatThrownBy(() -> access.check(nobody, ClientRole.READ))
         .hasMessage("the token is unknown or revoked");
-    Credentials known = new Credentials(ANN, token, true, true);
+    Credentials known = new Credentials(ANN, token, true, true, null);
     assertThat(open.check(known, ClientRole.READ).holder()).startsWith("token ");
   }
 
   @Test
   void tokenInPlainTextIsRefused() {
     Credentials exposed = new Credentials(null, token, false);
-    AccessControl open = new AccessControl(node, false, log::add);
+    AccessControl open = TestAccess.of(node, false, log::add);
     assertThatThrownBy(() -> open.check(exposed, ClientRole.READ))
         .hasMessageContaining("sent in plain text");
   }
 
   @Test
   void plainClusterAnswersEverybodyAndLimitsTokens() throws Exception {
-    AccessControl open = new AccessControl(node, false, log::add);
+    AccessControl open = TestAccess.of(node, false, log::add);
     Credentials nobody = new Credentials(null, null, false);
     assertThat(open.check(nobody, ClientRole.BREAK)).isEqualTo(Permissions.ALL);
     Credentials client = new Credentials(null, token, true);

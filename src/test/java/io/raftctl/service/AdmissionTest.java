@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
@@ -16,9 +16,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AdmissionTest {
-  private static final Permissions READER = new Permissions("ann", Set.of(ClientRole.READ), "");
+  private static final Permissions READER =
+      Permissions.ofAllKeys("ann", Set.of(ClientRole.READ), null);
   private static final Permissions OF_APP =
-      new Permissions("app", Set.of(ClientRole.READ, ClientRole.WRITE), "app/");
+      Permissions.ofAllKeys("app", Set.of(ClientRole.READ, ClientRole.WRITE), null).within("app/");
 
   private static final Request.Range READ = Request.Range.of(KeyRange.key(Bytes.of("app/a")));
   private static final Request.Put WRITE = Request.Put.of(Bytes.of("app/a"), Bytes.of("v"));
@@ -28,7 +29,7 @@ class AdmissionTest {
   }
 
   private static void check(Permissions client, Request request) {
-    new Admission(new NodeGate(new NodeId("1")), Map.of(), null, 128, 1 << 20)
+    new Admission(new NodeGate(new NodeId("1"), AccessTable.EMPTY), Map.of(), null, 128, 1 << 20)
         .checkRequest(new Caller(Entrance.ETCD, client, () -> {}), request);
   }
 

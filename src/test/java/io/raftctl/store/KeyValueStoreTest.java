@@ -8,6 +8,7 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySet;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.KeyValue;
 import io.raftctl.store.keyspace.LongDeletion;
@@ -273,7 +274,8 @@ class KeyValueStoreTest {
   }
 
   private static boolean usesOnlyA(Request request) {
-    return KeyValueStore.requestOf(RequestFormat.encode(request)).usesOnly(Bytes.of("a/"));
+    KeySet keys = KeySet.of(List.of(KeyRange.prefix(Bytes.of("a/"))));
+    return KeyValueStore.requestOf(RequestFormat.encode(request)).usesOnly(keys, keys);
   }
 
   @Test

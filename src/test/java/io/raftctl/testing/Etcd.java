@@ -45,6 +45,11 @@ public final class Etcd implements AutoCloseable {
   ///
   /// @param folder gets its data and its output
   public static Etcd start(Path folder) throws IOException {
+    return start(folder, program("etcd"));
+  }
+
+  /// The same for the program of another release.
+  public static Etcd start(Path folder, Path program) throws IOException {
     String endpoint = FreePorts.address();
     String client = "http://" + endpoint;
     String peer = "http://" + FreePorts.address();
@@ -52,7 +57,8 @@ public final class Etcd implements AutoCloseable {
     Process process =
         Order.of(
                 folder,
-                program("etcd").toString(),
+                program.toString(),
+                "--bcrypt-cost=4",
                 "--name=oracle",
                 "--data-dir=" + folder.resolve("etcd-data"),
                 "--listen-client-urls=" + client,

@@ -226,8 +226,9 @@ public final class BenchCommand extends Subcommand {
     if (given == null) {
       return null;
     }
-    TlsOptions.useEnvironment(console);
-    return Options.read(() -> Endpoints.parse(given, option.shortestName()));
+    Endpoints cluster = Options.read(() -> Endpoints.parse(given, option.shortestName()));
+    TlsOptions.useEnvironment(console, cluster);
+    return cluster;
   }
 
   private ClusterLauncher launcher(Bench bench, Console console) throws ClusterException {

@@ -22,7 +22,7 @@ public final class ClientOptions {
   private final OptionSpec endpoints;
   private final OptionSpec timeout;
   private final TlsOptions tls;
-  private final TokenOption token;
+  private final IdentityOptions token;
 
   public ClientOptions(Syntax syntax) {
     this(syntax, TIMEOUT, "the command");
@@ -44,7 +44,7 @@ public final class ClientOptions {
             // A format with a number would load the data of the locale, and delay each command.
             "Time limit of " + limited + " (default: " + standard.toSeconds() + "s).");
     tls = new TlsOptions(syntax);
-    token = new TokenOption(syntax);
+    token = new IdentityOptions(syntax);
   }
 
   /// For a command that runs until it is stopped. The time limit applies to each of its requests.
@@ -77,7 +77,7 @@ public final class ClientOptions {
     if (identity == null && local != null) {
       new ClusterCertificates(local).useInProcess();
     }
-    token.useInProcess(console);
+    token.useInProcess(console, found, timeout(found));
     for (Address endpoint : found.all()) {
       var _ = Options.read(() -> Tokens.forHost(endpoint.host()));
     }

@@ -11,6 +11,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
@@ -46,6 +47,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
         case LOCAL_IO -> ClusterException.local(e.what(), e.hint());
       };
     }
+    Tokens.useCurrentInProcess(server::nodeToken);
     stopWithProcess(server);
     return new ForegroundNode(settings, report, server);
   }

@@ -2,10 +2,12 @@ package io.raftctl.cli.command;
 
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,14 +55,16 @@ public final class TlsOptions {
   }
 
   /// Uses the identity and the access token that the environment describes, if it describes any.
-  public static void useEnvironment(Console console) throws ClusterException {
+  ///
+  /// @param cluster the nodes at which a user logs in
+  public static void useEnvironment(Console console, Endpoints cluster) throws ClusterException {
     Syntax unset = new Syntax();
     TlsIdentity identity =
         new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
     if (identity != null) {
       TlsIdentity.useInProcess(identity);
     }
-    new TokenOption(unset).useInProcess(console);
+    new IdentityOptions(unset).useInProcess(console, cluster, Duration.ofSeconds(5));
   }
 
   private static @Nullable Path file(OptionSpec option, Map<String, String> env, Path directory)

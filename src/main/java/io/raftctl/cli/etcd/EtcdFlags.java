@@ -36,6 +36,7 @@ final class EtcdFlags {
           "peer-trusted-ca-file",
           "peer-client-cert-auth",
           "tls-min-version",
+          "auth-token-ttl",
           "version");
 
   /// Flags that tune parts of etcd which raftctl does not have, or which it tunes by itself.
@@ -57,7 +58,6 @@ final class EtcdFlags {
           "cors",
           "auth-token",
           "bcrypt-cost",
-          "auth-token-ttl",
           "enable-pprof",
           "metrics",
           "logger",

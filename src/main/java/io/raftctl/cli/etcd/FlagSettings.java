@@ -126,7 +126,8 @@ final class FlagSettings {
         flags.parse(
             flags.has(progress) ? progress : "experimental-" + progress,
             "10m",
-            FlagSettings::interval));
+            FlagSettings::interval),
+        Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE)));
   }
 
   /// Without a quota, the memory of the node is the limit.

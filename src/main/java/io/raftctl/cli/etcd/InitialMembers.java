@@ -13,12 +13,12 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
-import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,14 +121,15 @@ record InitialMembers(
     return found;
   }
 
-  /// Copies the keys of etcd. The name of the cluster depends on them, so that members which were
-  /// restored from different snapshots refuse each other.
+  /// Copies the keys and users of etcd. The name of the cluster depends on them, so that members
+  /// which were restored from different snapshots refuse each other.
   private static InitialMembers copy(RestoredDirectory ofEtcd, InitialMembers listed)
       throws IOException {
-    KeySpace keys = ofEtcd.keys();
-    String cluster = listed.cluster + "-" + RestoredDirectory.fingerprint(keys);
+    EtcdSnapshot.Content content = ofEtcd.content();
+    String cluster = listed.cluster + "-" + RestoredDirectory.fingerprint(content);
     var _ =
-        EtcdSnapshots.into(data(ofEtcd.directory()), cluster, listed.id, RestoreOptions.NONE, keys);
+        EtcdSnapshots.into(
+            data(ofEtcd.directory()), cluster, listed.id, RestoreOptions.NONE, content);
     return new InitialMembers(cluster, listed.id, listed.peers, List.of());
   }
 

@@ -11,10 +11,10 @@ import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
-import io.raftctl.store.keyspace.KeySpace;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ record RestoredCluster(Path file, String name, RestoreOptions changes, Report re
     }
     try {
       // Before the nodes get their directories.
-      KeySpace ofEtcd = SnapshotFiles.requireIntact(file, name, report);
+      EtcdSnapshot.Content ofEtcd = SnapshotFiles.requireIntact(file, name);
       for (NodeDescription node : cluster.nodes()) {
         if (ofEtcd == null) {
           restore(cluster.cluster(), node);

@@ -3,6 +3,7 @@ package io.raftctl.cli.operator;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.TokenList;
 import io.raftctl.cli.command.ClientOptions;
+import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -14,6 +15,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Model.OptionSpec;
@@ -27,11 +29,19 @@ public final class TokenCommand extends Subcommand {
       syntax.parameter("1..*", "0..*", "ID", "Ids of the tokens to revoke.");
   private final OptionSpec roles =
       syntax.option(
-          "--role", "ROLE,...", ClientRole.texts(), "Roles: read, write, operate or break.");
+          "--role",
+          "ROLE,...",
+          ClientRole.texts(),
+          "Roles: read, write, operate, break or metrics.");
   private final OptionSpec prefix =
       syntax.option("--prefix", "PREFIX", "Give access only to keys that begin with PREFIX.");
   private final OptionSpec name =
       syntax.option("--name", "NAME", "Purpose or owner, for lists and logs.");
+  private final OptionSpec expires =
+      syntax.duration(
+          "--expires",
+          "Let the token expire after this time, such as 24h.",
+          text -> Durations.parse(text, "1s", "87600h", "30m or 24h"));
   private final ClientOptions client = new ClientOptions(syntax);
 
   @Override
@@ -61,7 +71,7 @@ public final class TokenCommand extends Subcommand {
           "'raftctl token ls' lists the tokens");
     }
     if (!wanted.equals("create")) {
-      Options.refuse(action, "use it with 'token create'", roles, prefix, name);
+      Options.refuse(action, "use it with 'token create'", roles, prefix, name, expires);
     }
     return switch (wanted) {
       case "create" -> create(report);
@@ -72,7 +82,7 @@ public final class TokenCommand extends Subcommand {
 
   private ExitCode create(Report report) throws ClusterException, IOException {
     if (roles.getValue() == null) {
-      return report.misused("--role is missing", "use read, write, operate or break");
+      return report.misused("--role is missing", "use read, write, operate, break or metrics");
     }
     if ("".equals(prefix.getValue())) {
       return report.misused("--prefix is empty", "leave it out to give access to all keys");
@@ -88,7 +98,9 @@ public final class TokenCommand extends Subcommand {
                 "",
                 Options.valueOr(name, ""),
                 granted.stream().map(ClientRole::text).toList(),
-                Options.valueOr(prefix, "")));
+                Options.valueOr(prefix, ""),
+                0),
+            expires.getValue());
     TokenList.Token created =
         now.tokens().stream()
             .filter(it -> hash.startsWith(it.id()))
@@ -146,10 +158,16 @@ public final class TokenCommand extends Subcommand {
   }
 
   private static ExitCode print(TokenList list, Report report) {
-    Table table = new Table("ID", "NAME", "ROLES", "PREFIX");
+    Table table = new Table("ID", "NAME", "ROLES", "PREFIX", "EXPIRES");
     for (TokenList.Token token : list.tokens()) {
       table.row(
-          token.id(), dash(token.name()), String.join(",", token.roles()), dash(token.prefix()));
+          token.id(),
+          dash(token.name()),
+          String.join(",", token.roles()),
+          dash(token.prefix()),
+          token.endMillis() == 0
+              ? "-"
+              : Instant.ofEpochSecond(token.endMillis() / 1000).toString());
     }
     report.print(
         table, JsonData.of("tokens", list.tokens().stream().map(TokenList.Token::json).toList()));

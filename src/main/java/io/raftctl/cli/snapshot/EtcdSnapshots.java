@@ -6,10 +6,11 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
+import io.raftctl.statemachine.access.AccessFormat;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.snapshot.Restore;
@@ -18,6 +19,7 @@ import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.KeySpaceFormat;
 import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -59,12 +61,13 @@ public final class EtcdSnapshots {
     }
   }
 
-  /// Creates the directory of one node with these keys.
+  /// Creates the directory of one node with these keys and users.
   public static Snapshot into(
-      Path target, String cluster, NodeId id, RestoreOptions changes, KeySpace keys)
+      Path target, String cluster, NodeId id, RestoreOptions changes, EtcdSnapshot.Content content)
       throws IOException {
     var state =
-        new SessionMachine.State(keys, new SessionTable(SessionLimits.DEFAULT), TokenTable.EMPTY);
+        new SessionMachine.State(
+            content.keys(), new SessionTable(SessionLimits.DEFAULT), content.access(LAST.index()));
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
       return Restore.into(
@@ -78,19 +81,22 @@ public final class EtcdSnapshots {
     }
   }
 
-  /// Writes the keys and leases of a snapshot of raftctl as one of etcd.
+  /// Writes the keys, leases and users of a snapshot of raftctl as one of etcd.
   ///
   /// @return the snapshot that was read, with the size of the one that was written
   static Snapshot convert(SnapshotReader reader, OutputStream target) throws IOException {
     KeySpace[] keys = {KeySpace.EMPTY};
+    UserTable[] users = {UserTable.EMPTY};
     Snapshot read =
         reader.sections(
             (number, section) -> {
               if (number == SnapshotFormat.STATE) {
                 keys[0] = KeySpaceFormat.read(section);
+              } else if (number == SnapshotFormat.TOKENS) {
+                users[0] = AccessFormat.read(new DataInputStream(section)).users();
               }
             });
-    EtcdSnapshot converted = new EtcdSnapshot(keys[0].withRevisions());
+    EtcdSnapshot converted = new EtcdSnapshot(keys[0].withRevisions(), users[0]);
     target.write(converted.writeDatabase(target));
     return new Snapshot(read.last(), converted.databaseBytes() + EtcdSnapshot.HASH_BYTES, 0);
   }

@@ -7,13 +7,13 @@ import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.members.RestoreEntry;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.AccessFormat;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenFormat;
-import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.offline.Survivor;
@@ -39,14 +39,14 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
           SessionMachine.State now = machine.state();
           SessionTable sessions =
               number == SnapshotFormat.SESSIONS ? machine.readSessions(section) : now.sessions();
-          TokenTable tokens =
+          AccessTable tokens =
               number == SnapshotFormat.TOKENS
-                  ? TokenFormat.read(new DataInputStream(section))
-                  : now.tokens();
+                  ? AccessFormat.read(new DataInputStream(section))
+                  : now.access();
           machine.restore(new SessionMachine.State(now.machine(), sessions, tokens));
         });
     data.entries(entry -> apply(entry, machine));
-    return new RestoreNotes(options, List.copyOf(machine.tokens().all()));
+    return new RestoreNotes(options, List.copyOf(machine.access().all()));
   }
 
   private static void apply(Entry entry, SessionMachine machine) {

@@ -84,13 +84,13 @@ public record SnapshotFiles(Report report) {
                 keys.revision(),
                 keys.size(),
                 keys.leases().size(),
-                found.hasAuth() ? "on" : "off"),
+                found.users().isEnabled() ? "on" : "off"),
         JsonData.of("file", name)
             .and("format", "etcd")
             .and("revision", keys.revision())
             .and("keys", keys.size())
             .and("leases", keys.leases().size())
-            .and("auth", found.hasAuth())
+            .and("auth", found.users().isEnabled())
             .and("intact", true));
   }
 
@@ -101,7 +101,7 @@ public record SnapshotFiles(Report report) {
     String cluster = NewNode.cluster(called);
     NodeId id = NewNode.id(node);
     try (BufferedInputStream input = open(name)) {
-      KeySpace ofEtcd = keysOfEtcd(input, file(name), name, report);
+      EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
       if (ofEtcd == null && !name.equals("-")) {
         requireRestorable(name, cluster); // Before the directory is touched.
       }
@@ -118,21 +118,6 @@ public record SnapshotFiles(Report report) {
     }
   }
 
-  /// The keys of a snapshot of etcd; null if it is none.
-  private static @Nullable KeySpace keysOfEtcd(
-      BufferedInputStream input, @Nullable Path file, String name, Report report)
-      throws IOException {
-    EtcdSnapshot.Content content = EtcdSnapshots.read(input, file, name);
-    if (content == null) {
-      return null;
-    }
-    content.requireNoAuth(name);
-    if (content.users() > 0) {
-      report.warn("dropped-users", "the users and roles in " + name + " are not restored");
-    }
-    return content.keys();
-  }
-
   private void requireRestorable(String name, String cluster) throws IOException {
     try (InputStream input = open(name)) {
       Restore.requireOther(read(input, name).header, cluster, name);
@@ -142,13 +127,13 @@ public record SnapshotFiles(Report report) {
   /// Reads a whole snapshot, so that a damaged one is refused before anything is written.
   ///
   /// @param name of the file in messages
-  /// @return its keys if it is a snapshot of etcd, otherwise null
+  /// @return its content if it is a snapshot of etcd, otherwise null
   /// @throws SnapshotDamagedException if it is damaged
   /// @throws StorageException if it is a directory
-  public static @Nullable KeySpace requireIntact(Path file, String name, Report report)
+  public static EtcdSnapshot.@Nullable Content requireIntact(Path file, String name)
       throws IOException {
     try (BufferedInputStream input = open(file, name)) {
-      KeySpace ofEtcd = keysOfEtcd(input, file, name, report);
+      EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file, name);
       if (ofEtcd == null) {
         read(input, name);
       }

@@ -243,7 +243,7 @@ public final class TortureCommand extends Subcommand {
     String run = Long.toString(System.currentTimeMillis(), 36);
     Endpoints remote = endpoints(endpoints, "-e");
     if (remote != null) {
-      TlsOptions.useEnvironment(console);
+      TlsOptions.useEnvironment(console, remote);
       return RemoteTarget.connect(
           new RemoteTarget.Location(remote, endpoints(operators, "--operators"), parent),
           plan.faults(),

@@ -4,10 +4,10 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.access.AccessFormat;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.TokenFormat;
-import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotFormat;
@@ -34,11 +34,18 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     try (DataOutputStream section = new DataOutputStream(writer.section(SnapshotFormat.SESSIONS))) {
       state.sessions().save(section);
     }
-    if (!state.tokens().equals(TokenTable.EMPTY)) { // Release 0.1.0 does not know this section.
+    if (!state.access().equals(AccessTable.EMPTY)) { // Release 0.1.0 does not know this section.
       try (DataOutputStream section = new DataOutputStream(writer.section(SnapshotFormat.TOKENS))) {
-        TokenFormat.write(state.tokens(), section);
+        AccessFormat.write(state.access(), section);
       }
     }
+  }
+
+  /// The same state without the secret that a backup must not have.
+  public AppliedState forBackup() {
+    AccessTable access = state.access().withoutLogins();
+    return new AppliedState(
+        last, configuration, new SessionMachine.State(state.machine(), state.sessions(), access));
   }
 
   /// The version of the formats that the cluster could write at `last`.
@@ -89,7 +96,7 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
     private final SessionMachine machine;
     private StateMachine.@Nullable State state;
     private @Nullable SessionTable sessions;
-    private TokenTable tokens = TokenTable.EMPTY;
+    private AccessTable tokens = AccessTable.EMPTY;
 
     Sections(String name, SessionMachine machine) {
       this.name = name;
@@ -101,7 +108,7 @@ public record AppliedState(EntryId last, byte[] configuration, SessionMachine.St
         switch (number) {
           case SnapshotFormat.STATE -> state = machine.readMachine(data);
           case SnapshotFormat.SESSIONS -> sessions = machine.readSessions(data);
-          case SnapshotFormat.TOKENS -> tokens = TokenFormat.read(new DataInputStream(data));
+          case SnapshotFormat.TOKENS -> tokens = AccessFormat.read(new DataInputStream(data));
           default ->
               throw new StorageException(
                   "%s has the section %d, which is unknown here; use the version of raftctl that"

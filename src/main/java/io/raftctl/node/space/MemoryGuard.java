@@ -154,7 +154,7 @@ public final class MemoryGuard {
     return switch (CommandEnvelope.decode(proposal.data())) {
       case SessionCommand.Plain(_, byte[] command) -> frees.test(command);
       case SessionCommand.Once(_, byte[] command) -> frees.test(command);
-      case SessionCommand.Cancel _, SessionCommand.ChangeTokens _ -> true;
+      case SessionCommand.Cancel _, SessionCommand.ChangeAccess _ -> true;
     };
   }
 

@@ -16,14 +16,14 @@ public final class FormatVersion {
   public static final int FIRST = 0;
 
   /// The formats that release 0.2.0 adds: marks of replies ([io.raftctl.node.reply]), access tokens
-  /// ([io.raftctl.statemachine.token]), states of the store with revisions
+  /// ([io.raftctl.statemachine.access]), states of the store with revisions
   /// ([io.raftctl.store.keyspace]), and configurations that record this version. No release has
   /// used the numbers 1 and 2.
   public static final int RELEASE_0_2 = 3;
 
-  /// The formats that release 0.3.0 adds: the [RestoreEntry], and states of the store with skipped
-  /// revisions. A restored cluster writes them from its beginning, because older releases refuse
-  /// the directories of its first members.
+  /// The formats that release 0.3.0 adds: the [RestoreEntry], users, tokens that expire, and states
+  /// of the store with skipped revisions. A restored cluster writes them from its beginning,
+  /// because older releases refuse the directories of its first members.
   public static final int RELEASE_0_3 = 4;
 
   /// The newest version that this release understands.

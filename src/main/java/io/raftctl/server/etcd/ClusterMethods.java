@@ -3,7 +3,6 @@ package io.raftctl.server.etcd;
 import static io.raftctl.security.ClientRole.OPERATE;
 import static io.raftctl.security.ClientRole.READ;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.raftctl.api.Address;
@@ -132,7 +131,7 @@ public record ClusterMethods(
                     caller.withWriteId(null),
                     onLeader(now -> decode.apply(message, now), encode),
                     to -> link.send(to, method, message))
-                .thenApply(this::withHeader));
+                .thenApply(reply -> ids.withHeader(reply, 0)));
   }
 
   private <A> LeaderForwarder.Local<A> onLeader(
@@ -164,12 +163,6 @@ public record ClusterMethods(
                     reply.completeExceptionally(failure);
                   }
                 });
-  }
-
-  @SuppressWarnings("unchecked") // A builder creates messages of the same type.
-  private <A extends Message> A withHeader(A reply) {
-    FieldDescriptor header = reply.getDescriptorForType().findFieldByName("header");
-    return (A) reply.toBuilder().setField(header, ids.header(0)).build();
   }
 
   /// @throws StatusRuntimeException if the member runs, and would keep its old address

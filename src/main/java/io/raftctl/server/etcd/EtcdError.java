@@ -12,6 +12,7 @@ enum EtcdError {
 
   /// Etcd itself treats an unknown comparison as true.
   UNKNOWN_COMPARISON(Status.Code.UNIMPLEMENTED, "unknown comparison"),
+  PERMISSION_NOT_GIVEN(Status.Code.INVALID_ARGUMENT, "permission not given"),
   MEMBER_NOT_FOUND(Status.Code.NOT_FOUND, "member not found"),
   MEMBER_URLS_INVALID(Status.Code.INVALID_ARGUMENT, "given member URLs are invalid"),
   MEMBER_URLS_EXIST(Status.Code.FAILED_PRECONDITION, "Peer URLs already exists"),

@@ -1,5 +1,7 @@
 package io.raftctl.server.etcd;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.raftctl.node.Node;
 import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.raft.NodeId;
@@ -21,6 +23,13 @@ public final class EtcdIds {
 
   static long ofMember(NodeId node) {
     return CallHeaders.hash("member " + node.value());
+  }
+
+  /// The same reply with a header of this node.
+  @SuppressWarnings("unchecked") // A builder creates messages of the same type.
+  <A extends Message> A withHeader(A reply, long revision) {
+    FieldDescriptor field = reply.getDescriptorForType().findFieldByName("header");
+    return (A) reply.toBuilder().setField(field, header(revision)).build();
   }
 
   /// @param revision 0 for replies that do not concern keys

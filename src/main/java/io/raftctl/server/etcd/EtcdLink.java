@@ -130,7 +130,7 @@ public final class EtcdLink implements LeaderLink {
     if (leader == null || served.faults().cutsTo(to.leader())) {
       return CompletableFuture.failedFuture(unsent());
     }
-    Metadata headers = CallHeaders.passingOn(to.caller());
+    Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
     return channels
         .call(leader, method, request, headers, to.caller().timeout(), false)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure)));

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 /// @param retention how much history the cluster keeps
 /// @param progressInterval how often idle watches report the newest revision, if their clients want
 ///   that
+/// @param loginLifetime as in [io.raftctl.service.Logins]
 public record EtcdSettings(
     List<Listener> clients,
     List<Listener> monitoring,
@@ -32,7 +33,8 @@ public record EtcdSettings(
     long quotaBytes,
     long historyBytes,
     Retention retention,
-    Duration progressInterval) {
+    Duration progressInterval,
+    Duration loginLifetime) {
   /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
   /// features by it.
   public static final String VERSION = "3.6.5";
@@ -65,7 +67,8 @@ public record EtcdSettings(
         Long.MAX_VALUE,
         historyBytes,
         new Retention.Unlimited(),
-        Duration.ofMinutes(10));
+        Duration.ofMinutes(10),
+        Duration.ofMinutes(5));
   }
 
   /// The attributes of the node once it listens.

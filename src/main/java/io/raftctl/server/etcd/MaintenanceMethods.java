@@ -12,8 +12,6 @@ import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmResponse;
 import io.raftctl.proto.etcd.AlarmType;
-import io.raftctl.proto.etcd.AuthGrpc;
-import io.raftctl.proto.etcd.AuthStatusResponse;
 import io.raftctl.proto.etcd.DefragmentResponse;
 import io.raftctl.proto.etcd.DowngradeInfo;
 import io.raftctl.proto.etcd.HashKVRequest;
@@ -25,6 +23,7 @@ import io.raftctl.proto.etcd.MoveLeaderResponse;
 import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.admin.AdminService;
@@ -52,32 +51,17 @@ public record MaintenanceMethods(
         RpcMethod.unary(
             MaintenanceGrpc.getDefragmentMethod(),
             READ,
-            (_, _) -> completedFuture(DefragmentResponse.getDefaultInstance())),
-        RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (_, _) -> hash()),
+            (caller, _) -> {
+              Admission.checkRootIfUser(caller);
+              return completedFuture(DefragmentResponse.getDefaultInstance());
+            }),
+        RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (caller, _) -> hash(caller)),
         RpcMethod.blocking(MaintenanceGrpc.getHashKVMethod(), READ, this::hashKeys),
         RpcMethod.unary(MaintenanceGrpc.getMoveLeaderMethod(), OPERATE, this::moveLeader),
         new RpcMethod<>(
             MaintenanceGrpc.getSnapshotMethod(),
             OPERATE,
-            (caller, client) -> SnapshotCall.open(store, caller, client)),
-        RpcMethod.unary(
-            AuthGrpc.getAuthStatusMethod(), READ, (_, _) -> completedFuture(authStatus())),
-        RpcMethod.unary(
-            AuthGrpc.getAuthenticateMethod(),
-            READ,
-            (_, _) -> {
-              // After exactly this answer, clients with a password go on without one.
-              throw Status.FAILED_PRECONDITION
-                  .withDescription("etcdserver: authentication is not enabled")
-                  .asRuntimeException();
-            }));
-  }
-
-  private AuthStatusResponse authStatus() {
-    return AuthStatusResponse.newBuilder()
-        .setHeader(ids.header(store.localKeys().revision()))
-        .setAuthRevision(1)
-        .build();
+            (caller, client) -> SnapshotCall.open(store, caller, client)));
   }
 
   private StatusResponse status() {
@@ -142,7 +126,8 @@ public record MaintenanceMethods(
     return reply.build();
   }
 
-  private HashResponse hash() throws StoreException {
+  private HashResponse hash(Caller caller) throws StoreException {
+    Admission.checkRootIfUser(caller);
     KeySpace keys = store.localKeys();
     return HashResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
@@ -151,6 +136,7 @@ public record MaintenanceMethods(
   }
 
   private HashKVResponse hashKeys(Caller caller, HashKVRequest request) throws StoreException {
+    Admission.checkRootIfUser(caller);
     KeySpace keys = store.localKeys();
     return HashKVResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ final class PutBatches {
 
   // Only the thread `io` uses the fields below.
 
-  /// The next batch. All its puts are for the same leader.
+  /// The next batch. All its puts are for the same leader, and of the same user.
   private List<Put> waiting = new ArrayList<>();
 
   private int underWay;
@@ -77,7 +78,7 @@ final class PutBatches {
   }
 
   private void add(Put put) {
-    if (!waiting.isEmpty() && !waiting.getFirst().to.leader().equals(put.to.leader())) {
+    if (!waiting.isEmpty() && !travelTogether(waiting.getFirst().to, put.to)) {
       send(sent);
     }
     waiting.add(put);
@@ -89,6 +90,11 @@ final class PutBatches {
     } else if (waiting.size() == 1) {
       io.schedule(WAIT_MAX, () -> send(number));
     }
+  }
+
+  private static boolean travelTogether(Forwarding one, Forwarding other) {
+    return one.leader().equals(other.leader())
+        && Objects.equals(one.caller().permissions().user(), other.caller().permissions().user());
   }
 
   /// Sends the batch with this number, unless it is sent already or empty.

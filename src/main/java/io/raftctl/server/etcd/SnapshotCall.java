@@ -10,6 +10,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -42,15 +43,17 @@ final class SnapshotCall extends OutputStream {
     SnapshotCall call = new SnapshotCall(caller, client);
     return RpcMethod.single(
         client,
-        _ -> Blocking.start(() -> call.send(Blocking.await(store.keysForBackup(caller)))),
+        _ ->
+            Blocking.start(
+                () -> call.send(Blocking.await(store.keysForBackup(caller)), store.localUsers())),
         call.ready::release);
   }
 
   /// @return the last reply, which has the hash
-  private SnapshotResponse send(KeySpace keys) throws InterruptedException {
+  private SnapshotResponse send(KeySpace keys, UserTable users) throws InterruptedException {
     Blocking.await(caller.memory().awaitRead((long) KEY_BYTES * keys.size()));
     try {
-      EtcdSnapshot snapshot = new EtcdSnapshot(keys);
+      EtcdSnapshot snapshot = new EtcdSnapshot(keys, users);
       left = snapshot.databaseBytes();
       return reply(ByteString.copyFrom(snapshot.writeDatabase(this)));
     } catch (IOException e) {

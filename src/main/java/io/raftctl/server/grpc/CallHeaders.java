@@ -9,6 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.raftctl.api.RequestId;
+import io.raftctl.node.Node;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
@@ -27,15 +28,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | header | |
 /// |---|---|
-/// | `authorization` | an access token |
+/// | `authorization`, `token` | an access token, or the token of a login or of a node |
 /// | `raftctl-session` | any text that no other client uses, for the id of a write |
 /// | `raftctl-seq` | the number of the write in its session, from 1 |
 /// | `raftctl-passed-on` | another node has passed the call on |
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
+/// | `raftctl-user-bin` | the user of that client; empty if it has none |
 /// | `client-api-version` | the release of a client of etcd, such as `3.6` |
 /// | `hasleader` | see [LeaderRequirement] |
 public final class CallHeaders {
   private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
+  private static final Metadata.Key<String> TOKEN = text("token");
   private static final Metadata.Key<String> SESSION = text("raftctl-session");
   private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
   private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
@@ -43,6 +46,8 @@ public final class CallHeaders {
   private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
   private static final Metadata.Key<byte[]> PREFIX =
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<byte[]> USER =
+      Metadata.Key.of("raftctl-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private CallHeaders() {}
 
@@ -55,10 +60,13 @@ public final class CallHeaders {
     boolean isLocal =
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress peer
             && peer.getAddress().isLoopbackAddress();
+    byte[] user = headers.get(USER);
     return new Credentials(
         ShownCertificate.name(session),
-        Credentials.token(headers.get(AUTHORIZATION)),
-        session != null || isLocal);
+        Credentials.token(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION)),
+        false,
+        session != null || isLocal,
+        user == null ? null : new String(user, UTF_8));
   }
 
   /// Whether the client is one of etcd 3.5 or later.
@@ -91,9 +99,23 @@ public final class CallHeaders {
     return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
   }
 
-  /// The headers with which a node passes on the call of a client.
-  public static Metadata passingOn(Caller client) {
+  /// The headers with which a node calls another one.
+  static Metadata ofNode(Node node) {
     Metadata headers = new Metadata();
+    String token = node.access().users().nodeToken();
+    if (token != null) {
+      headers.put(TOKEN, token);
+    }
+    return headers;
+  }
+
+  /// The headers with which a node passes on the call of a client.
+  public static Metadata passingOn(Node node, Caller client) {
+    Metadata headers = ofNode(node);
+    String user = client.permissions().user();
+    if (user != null) {
+      headers.put(USER, user.getBytes(UTF_8));
+    }
     headers.put(PASSED_ON, "1");
     headers.put(PREFIX, client.permissions().prefix().getBytes(UTF_8));
     RequestId id = client.writeId();

@@ -10,13 +10,11 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.GuardedService;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -65,9 +63,12 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
           public <Q, A> ServerCall.Listener<Q> interceptCall(
               ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             try {
-              Credentials client =
-                  CallHeaders.credentials(call, isForNodes ? new Metadata() : headers);
-              var _ = access.admit(client, ClientRole.READ, Entrance.RAFTCTL);
+              Credentials client = CallHeaders.credentials(call, headers);
+              if (isForNodes) {
+                access.requireCertificate(client);
+              } else {
+                var _ = access.admitWithoutUser(client, Entrance.RAFTCTL);
+              }
             } catch (RequestException refusal) {
               new Replies<>(call, Entrance.RAFTCTL, headers).end(refusal);
               return new ServerCall.Listener<>() {};
@@ -89,7 +90,7 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
     try {
       Credentials client = CallHeaders.credentials(call, headers);
       Caller caller =
-          CallHeaders.read(access.admit(client, method.role(), entrance), headers)
+          CallHeaders.read(method.admit(access, client, entrance), headers)
               .withMemory(GuardedService.memoryOf(call));
       boolean needsLeader = CallHeaders.requiresLeader(headers);
       if (needsLeader) {
@@ -204,19 +205,11 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
       if (failure == null) {
         call.close(Status.OK, new Metadata());
       } else {
-        StatusRuntimeException error = GrpcProblems.encode(failure, entrance);
+        StatusRuntimeException error =
+            GrpcProblems.encode(failure, entrance, CallHeaders.isRecentEtcd(headers));
         call.close(
-            forClient(error.getStatus()),
-            Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+            error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
       }
-    }
-
-    /// A client asks another node only if a learner's refusal has the code of the client's release.
-    private Status forClient(Status status) {
-      String text = String.valueOf(status.getDescription());
-      return text.endsWith(Refusal.NOT_FOR_LEARNERS.text()) && CallHeaders.isRecentEtcd(headers)
-          ? Status.FAILED_PRECONDITION.withDescription(text)
-          : status;
     }
 
     synchronized void abandon() {

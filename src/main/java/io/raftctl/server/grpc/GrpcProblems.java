@@ -27,13 +27,20 @@ public final class GrpcProblems {
 
   /// @param failure a problem, or a status that an entrance has made itself
   public static StatusRuntimeException encode(Throwable failure, Entrance entrance) {
+    return encode(failure, entrance, false);
+  }
+
+  /// @param isRecent whether the client is one of etcd 3.5 or later. It asks another node only if a
+  ///   learner's refusal has the code of its release
+  static StatusRuntimeException encode(Throwable failure, Entrance entrance, boolean isRecent) {
     if (RequestException.unwrap(failure) instanceof StatusRuntimeException made) {
       return made;
     }
     RequestException problem = RequestException.of(failure);
     Refusal refusal = problem.refusal();
     if (refusal != null && entrance != Entrance.RAFTCTL) {
-      return ofEtcd(code(refusal), problem.reason());
+      boolean hasNewCode = isRecent && refusal == Refusal.NOT_FOR_LEARNERS;
+      return ofEtcd(hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal), problem.reason());
     }
     Status status = code(problem.code()).toStatus().withDescription(problem.problem().line());
     StatusRuntimeException error = NodeRefusal.refusal(status, problem.code().text());
@@ -96,6 +103,16 @@ public final class GrpcProblems {
       case LEASE_EXISTS -> Status.Code.FAILED_PRECONDITION;
       case WATCH_CANCELED -> Status.Code.CANCELLED;
       case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
+      case INVALID_LOGIN -> Status.Code.UNAUTHENTICATED;
+      case USER_EMPTY, ROLE_EMPTY, WRONG_PASSWORD, INVALID_USER_CHANGE ->
+          Status.Code.INVALID_ARGUMENT;
+      case AUTH_OFF, ROOT_MISSING, ROOT_WITHOUT_ROLE, TOO_MANY_USERS ->
+          Status.Code.FAILED_PRECONDITION;
+      case USER_EXISTS, USER_NOT_FOUND, ROLE_EXISTS, ROLE_NOT_FOUND ->
+          Status.Code.FAILED_PRECONDITION;
+      case ROLE_NOT_GRANTED, PERMISSION_NOT_GRANTED -> Status.Code.FAILED_PRECONDITION;
+      // Clients open their watches again only after this code.
+      case OLD_PERMISSIONS -> Status.Code.UNAVAILABLE;
       case NOT_FOR_LEARNERS, NO_LEADER, STOPPED, NOT_CAPABLE -> Status.Code.UNAVAILABLE;
       case TIMED_OUT, CONNECTION_LOST -> Status.Code.UNAVAILABLE;
     };

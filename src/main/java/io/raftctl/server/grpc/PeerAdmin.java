@@ -1,6 +1,5 @@
 package io.raftctl.server.grpc;
 
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -88,7 +87,13 @@ public final class PeerAdmin implements Peers, AutoCloseable {
       StatusRequest request = StatusRequest.getDefaultInstance();
       StatusReply reply =
           channels
-              .call(address, AdminGrpc.getStatusMethod(), request, new Metadata(), atMost, true)
+              .call(
+                  address,
+                  AdminGrpc.getStatusMethod(),
+                  request,
+                  CallHeaders.ofNode(served.node()),
+                  atMost,
+                  true)
               .join();
       boolean expected =
           reply.getId().equals(node.value()) && reply.getCluster().equals(served.cluster());
@@ -182,7 +187,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     try {
       return Blocking.await(
           channels
-              .call(address, method, request, new Metadata(), atMost, isRepeatable)
+              .call(
+                  address, method, request, CallHeaders.ofNode(served.node()), atMost, isRepeatable)
               .exceptionally(
                   failure -> {
                     throw problem(node, address, failure);

@@ -9,6 +9,7 @@ import io.raftctl.service.AccessControl;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.Entrance;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.store.keyspace.StoreException;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A method of gRPC with the role that its clients need, and the code that answers it. etcd's JSON
 /// gateway calls the same methods.
+///
+/// @param role null if the method needs no user
 public record RpcMethod<Q, A>(
-    MethodDescriptor<Q, A> descriptor, ClientRole role, Handler<Q, A> handler) {
+    MethodDescriptor<Q, A> descriptor, @Nullable ClientRole role, Handler<Q, A> handler) {
   /// Begins a call. An exception from it or from its stream ends the call.
   @FunctionalInterface
   public interface Handler<Q, A> {
@@ -36,7 +39,7 @@ public record RpcMethod<Q, A>(
   /// A method with one request and one reply, whose code never waits.
   public static <Q, A> RpcMethod<Q, A> unary(
       MethodDescriptor<Q, A> descriptor,
-      ClientRole role,
+      @Nullable ClientRole role,
       BiFunction<Caller, Q, CompletableFuture<A>> answer) {
     return new RpcMethod<>(
         descriptor,
@@ -46,7 +49,7 @@ public record RpcMethod<Q, A>(
 
   /// A method with one request and one reply, whose code runs on a thread of its own.
   public static <Q, A> RpcMethod<Q, A> blocking(
-      MethodDescriptor<Q, A> descriptor, ClientRole role, Steps<Q, A> steps) {
+      MethodDescriptor<Q, A> descriptor, @Nullable ClientRole role, Steps<Q, A> steps) {
     return unary(
         descriptor, role, (caller, request) -> Blocking.start(() -> steps.answer(caller, request)));
   }
@@ -115,9 +118,16 @@ public record RpcMethod<Q, A>(
     return descriptor.getFullMethodName();
   }
 
+  /// @throws io.raftctl.service.RequestException if the client may not call this method
+  public Caller admit(AccessControl access, Credentials client, Entrance entrance) {
+    return role == null
+        ? access.admitWithoutUser(client, entrance)
+        : access.admit(client, role, entrance);
+  }
+
   /// Logs a call if it is an act of an operator.
   public void logAct(AccessControl access, Credentials client, Caller caller, Q request) {
-    if (AccessControl.isAct(role) && request instanceof MessageOrBuilder message) {
+    if (role != null && AccessControl.isAct(role) && request instanceof MessageOrBuilder message) {
       // The printer escapes line breaks and other control characters.
       String details = TextFormat.printer().emittingSingleLine(true).printToString(message);
       access.logAct(client, caller.permissions(), name(), details);

@@ -3,7 +3,7 @@ package io.raftctl.server.http;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.service.RequestException;
-import io.raftctl.statemachine.token.AccessToken;
+import io.raftctl.statemachine.access.AccessToken;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -20,7 +20,7 @@ import io.raftctl.service.admin.MemberService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.admin.TokenService;
 import io.raftctl.service.budget.Budget;
-import io.raftctl.statemachine.token.AccessToken;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.transport.Link;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +34,8 @@ public record AdminRoutes(
     ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
   /// The memory for a megabyte of entries, and for their text.
   private static final int LOG_BYTES = 4 << 20;
+
+  private static final Duration TOKEN_LIFETIME_MAX = Duration.ofDays(3650);
 
   public static RouteResponse ok(JsonObject json) {
     return RouteResponse.json(200, JsonWriter.string(json));
@@ -59,12 +61,15 @@ public record AdminRoutes(
   public RouteResponse createToken(RouteRequest request, Caller caller)
       throws InterruptedException {
     JsonRequest json =
-        request.json("hash", "name", "roles", "prefix", "requestId", "timeoutMillis");
+        request.json("hash", "name", "roles", "prefix", "forMillis", "requestId", "timeoutMillis");
+    Duration lifetime = json.millis("forMillis", 1, TOKEN_LIFETIME_MAX);
+    long end = lifetime == null ? 0 : System.currentTimeMillis() + lifetime.toMillis();
     AccessToken token;
     try {
       List<String> roles =
           json.words("roles").stream().map(it -> ClientRole.of(it).text()).toList();
-      token = new AccessToken(text(json, "hash"), text(json, "name"), roles, text(json, "prefix"));
+      token =
+          new AccessToken(text(json, "hash"), text(json, "name"), roles, text(json, "prefix"), end);
     } catch (IllegalArgumentException e) {
       throw new RequestException(ErrorCode.INVALID, String.valueOf(e.getMessage()), "");
     }

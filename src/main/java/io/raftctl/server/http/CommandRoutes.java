@@ -156,7 +156,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
     SnapshotHeader header =
         new SnapshotHeader(state.last(), served.cluster(), state.configuration());
     SnapshotWriter writer = new SnapshotWriter(target, header);
-    state.write(writer);
+    state.forBackup().write(writer);
     writer.finish();
   }
 }

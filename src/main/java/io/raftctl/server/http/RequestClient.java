@@ -39,7 +39,8 @@ final class RequestClient {
         ShownCertificate.name(session),
         token == null ? cookie(headers) : token,
         token == null,
-        session != null || isLocal);
+        session != null || isLocal,
+        null);
   }
 
   private static @Nullable String cookie(HttpHeaders headers) {

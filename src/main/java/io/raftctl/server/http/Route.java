@@ -6,6 +6,7 @@ import io.raftctl.service.Caller;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One row of a port's table of routes.
@@ -21,7 +22,7 @@ public record Route(
     Set<Trait> traits) {
   /// The special rules of a route.
   public enum Trait {
-    /// The answer may contain any key or command, so a client with a prefix is refused.
+    /// The answer may contain any key or command, so a client with limited keys is refused.
     SHOWS_ALL_KEYS,
 
     /// The route reads, and may wait before. The client is checked again before it gets the answer.
@@ -31,7 +32,10 @@ public record Route(
     TEXT,
 
     /// The route takes its requests to the store through [Entrance#HTTP].
-    STORE
+    STORE,
+
+    /// The route needs no user even with Auth on, or its handler checks the user.
+    WITHOUT_USER
   }
 
   /// Answers a request without waiting, because the thread that serves all connections calls it. It
@@ -68,6 +72,11 @@ public record Route(
   }
 
   public Route with(Trait... special) {
-    return new Route(pattern, role, handler, parameters, Set.of(special));
+    return new Route(
+        pattern,
+        role,
+        handler,
+        parameters,
+        Set.copyOf(Stream.concat(traits.stream(), Stream.of(special)).toList()));
   }
 }

@@ -1,17 +1,16 @@
 package io.raftctl.server.http;
 
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
+import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,7 +59,10 @@ public final class Router implements Routes {
         route.traits().contains(Route.Trait.STORE) ? Entrance.HTTP : Entrance.RAFTCTL;
     ClientRole role = route.role();
     if (role == null) {
-      return new Caller(entrance, new Permissions("anybody", Set.of(), ""), () -> {});
+      return new Caller(entrance, Permissions.NONE, () -> {});
+    }
+    if (route.traits().contains(Route.Trait.WITHOUT_USER)) {
+      return access.admitWithoutUser(request.client(), entrance);
     }
     Caller caller = access.admit(request.client(), role, entrance);
     if (route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)) {

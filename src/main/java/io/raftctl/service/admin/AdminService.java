@@ -24,11 +24,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Shows the cluster and its log, moves the leadership, and cuts links. A blocked node still
 /// answers, because only its links to peers are cut. Any thread may call.
 public record AdminService(ServedNode served, Peers peers) {
+  private static final Duration APPLIED_PAUSE = Duration.ofMillis(20);
+
   private static final long LOG_POLL_MILLIS = 20;
 
   /// Asks all nodes for their status at the same time, and waits for the slowest one.
@@ -136,6 +139,24 @@ public record AdminService(ServedNode served, Peers peers) {
           ErrorCode.UNAVAILABLE,
           "the disk of node %s has lost entry %d".formatted(served.id(), e.entry().index()),
           "ask another node, or try again after the repair");
+    }
+  }
+
+  /// Waits until all nodes that can be reached have applied an entry, or until the deadline.
+  ///
+  /// @return the nodes that are not known to have applied it
+  List<String> awaitApplied(long index, long deadlineNanos) {
+    while (true) {
+      List<ClusterStatus.Row> late =
+          cluster().nodes().stream()
+              .filter(row -> row.report() == null || row.report().appliedIndex() < index)
+              .toList();
+      if (late.stream().noneMatch(ClusterStatus.Row::reachable)
+          || System.nanoTime() - deadlineNanos > 0
+          || Thread.currentThread().isInterrupted()) {
+        return late.stream().map(ClusterStatus.Row::id).toList();
+      }
+      LockSupport.parkNanos(APPLIED_PAUSE.toNanos());
     }
   }
 }

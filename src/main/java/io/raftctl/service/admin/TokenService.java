@@ -1,6 +1,5 @@
 package io.raftctl.service.admin;
 
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.api.TokenList;
@@ -8,15 +7,17 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Permissions;
 import io.raftctl.service.AccessControl;
+import io.raftctl.service.Background;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
+import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
-import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,28 @@ import java.util.concurrent.CompletableFuture;
 /// Lists, creates and revokes access tokens, on the leader. A change waits until all nodes that can
 /// be reached use it, or until the time of the request is over.
 public record TokenService(ServedNode served, CommandService commands, AdminService admin) {
-  private static final long SPREAD_PAUSE_MILLIS = 20;
+  private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+
+  /// An expired token stays listed for this time, so that its client learns the reason.
+  private static final Duration EXPIRED_KEPT = Duration.ofHours(1);
+
+  /// Lets this node remove expired tokens whenever it leads.
+  public void start(Background background, InstantSource clock) {
+    background.every(
+        EXPIRY_INTERVAL,
+        () -> {
+          if (served.node().status().leads()) {
+            long past = clock.millis() - EXPIRED_KEPT.toMillis();
+            served.node().access().all().stream()
+                .filter(token -> token.hasExpired(past))
+                .limit(100)
+                .forEach(
+                    token ->
+                        commands.submit(
+                            Caller.NODE, new AccessChange.RevokeToken(token.id()), _ -> {}));
+          }
+        });
+  }
 
   public TokenList list() {
     var _ = served.requireLeader();
@@ -43,7 +65,7 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
     token
         .roles()
         .forEach(role -> requireGrantable(ClientRole.of(role), token, caller.permissions()));
-    return change(caller, new TokenChange.Create(token));
+    return change(caller, new AccessChange.CreateToken(token));
   }
 
   public TokenList revoke(Caller caller, String id) throws InterruptedException {
@@ -54,7 +76,7 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
               .formatted(id),
           "GET /v1/tokens lists the tokens");
     }
-    return change(caller, new TokenChange.Revoke(id));
+    return change(caller, new AccessChange.RevokeToken(id));
   }
 
   private void requireGrantable(ClientRole role, AccessToken token, Permissions client) {
@@ -81,24 +103,28 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
     }
   }
 
-  private TokenList change(Caller caller, TokenChange change) throws InterruptedException {
+  private TokenList change(Caller caller, AccessChange change) throws InterruptedException {
     NodeStatus now = served.requireLeader();
-    if (now.members().formats() < FormatVersion.RELEASE_0_2) {
+    boolean isNew =
+        change instanceof AccessChange.CreateToken(AccessToken token)
+            && (token.endMillis() != 0 || token.roles().contains(ClientRole.METRICS.text()));
+    if (now.members().formats() < (isNew ? FormatVersion.RELEASE_0_3 : FormatVersion.RELEASE_0_2)) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE,
           now.membersWithOldFormats().isEmpty()
               ? "the nodes have not agreed yet to use tokens"
-              : "nodes of earlier releases do not know tokens: " + now.membersWithOldFormats(),
+              : "nodes of earlier releases do not know "
+                  + (isNew ? "such tokens: " : "tokens: ")
+                  + now.membersWithOldFormats(),
           "upgrade these nodes, or try again in a moment");
     }
     RequestId id = Objects.requireNonNullElseGet(caller.writeId(), commands::newId);
     long deadline = System.nanoTime() + caller.timeout().toNanos();
     CompletableFuture<Answer> submitted = new CompletableFuture<>();
-    SessionCommand command = new SessionCommand.ChangeTokens(commands.firstTry(id), change);
-    served.node().submit(command, caller.timeout(), submitted::complete);
+    commands.submit(caller.withWriteId(id), change, submitted::complete);
     return switch (Blocking.await(submitted)) {
       case Answer.Done done when done.reply().ok() ->
-          tokens(awaitNodes(done.id().index(), deadline));
+          tokens(admin.awaitApplied(done.id().index(), deadline));
       case Answer.Done refused ->
           throw new RequestException(
               ErrorCode.NEGATIVE,
@@ -108,28 +134,14 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
     };
   }
 
-  /// Waits until all nodes that can be reached have applied an entry, or until the deadline.
-  ///
-  /// @return the nodes that are not known to have applied it
-  private List<String> awaitNodes(long index, long deadline) throws InterruptedException {
-    while (true) {
-      List<ClusterStatus.Row> late =
-          admin.cluster().nodes().stream()
-              .filter(row -> row.report() == null || row.report().appliedIndex() < index)
-              .toList();
-      if (late.stream().noneMatch(ClusterStatus.Row::reachable)
-          || System.nanoTime() - deadline > 0) {
-        return late.stream().map(ClusterStatus.Row::id).toList();
-      }
-      Thread.sleep(SPREAD_PAUSE_MILLIS);
-    }
-  }
-
   /// @param late the nodes that may not use the last change yet
   private TokenList tokens(List<String> late) {
     return new TokenList(
-        served.node().tokens().all().stream()
-            .map(it -> new TokenList.Token(it.id(), it.name(), it.roles(), it.prefix()))
+        served.node().access().all().stream()
+            .map(
+                it ->
+                    new TokenList.Token(
+                        it.id(), it.name(), it.roles(), it.prefix(), it.endMillis()))
             .toList(),
         late);
   }

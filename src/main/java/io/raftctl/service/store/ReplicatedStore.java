@@ -98,13 +98,6 @@ record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
   /// The reason why this node has no keys with revisions. Only the leader knows it.
   Answer withoutRevisions() {
     NodeStatus now = status();
-    if (!now.leads()) {
-      return new Answer.NotLeader(now.leader());
-    }
-    return now.membersWithOldFormats().isEmpty()
-        ? new Answer.Unavailable("the nodes have not reported their releases yet")
-        : new Answer.Denied(
-            "nodes %s run an earlier release of raftctl".formatted(now.membersWithOldFormats()),
-            "upgrade them");
+    return now.leads() ? now.lacksFormats() : new Answer.NotLeader(now.leader());
   }
 }

@@ -11,6 +11,7 @@ import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.Bytes;
@@ -96,6 +97,11 @@ public final class StoreService implements AutoCloseable {
   public CompletableFuture<KeySpace> keysForBackup(Caller caller) {
     KeySpace own = node.status().leader() == null ? store.staleKeys() : null;
     return own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
+  }
+
+  /// The users as this node knows them.
+  public UserTable localUsers() {
+    return node.access().users();
   }
 
   private CompletableFuture<KeySpace> currentKeys(Caller caller) {

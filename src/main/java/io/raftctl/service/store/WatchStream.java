@@ -262,6 +262,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   }
 
   private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
+    caller.checkAgain();
     if (!Admission.mayRead(caller, wanted.keys())) {
       refuse(WatchReply.Reason.DENIED);
     } else if (wanted.keys().isEmpty()) {

@@ -1,7 +1,8 @@
 package io.raftctl.statemachine.session;
 
 import io.raftctl.api.RequestId;
-import io.raftctl.statemachine.token.TokenChange;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.UserChange;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a command entry.
@@ -15,7 +16,8 @@ public sealed interface SessionCommand {
     return switch (this) {
       case Plain _, Once _ -> "command";
       case Cancel _ -> "cancel";
-      case ChangeTokens _ -> "tokens";
+      case ChangeAccess(_, AccessChange change) ->
+          change instanceof UserChange ? "users" : "tokens";
     };
   }
 
@@ -36,20 +38,20 @@ public sealed interface SessionCommand {
   ///   [RequestState.Forgotten]
   record Cancel(RequestId id, long since) implements SessionCommand {}
 
-  /// Creates or revokes a token, at most once. The state machine does not see it.
-  record ChangeTokens(RequestHeader header, TokenChange change) implements SessionCommand {
+  /// Changes the tokens or the users, at most once. The state machine does not see it.
+  record ChangeAccess(RequestHeader header, AccessChange change) implements SessionCommand {
     @Override
     public RequestId id() {
       return header.id();
     }
   }
 
-  /// The command for the state machine; null if the entry concerns only sessions or tokens.
+  /// The command for the state machine; null if the entry concerns only sessions, tokens or users.
   default byte @Nullable [] machineCommand() {
     return switch (this) {
       case Plain plain -> plain.command();
       case Once once -> once.command();
-      case Cancel _, ChangeTokens _ -> null;
+      case Cancel _, ChangeAccess _ -> null;
     };
   }
 }

@@ -5,8 +5,8 @@ import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.StoreMachine;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,12 +21,13 @@ public final class SessionMachine {
   private final SessionLimits limits;
   private ReplyRule replyRule = (at, reply) -> reply.get();
   private SessionTable table;
-  private TokenTable tokens = TokenTable.EMPTY;
+  private AccessTable access = AccessTable.EMPTY;
   private long term;
+  private long hiddenUpTo;
 
-  /// The newest table of tokens that this machine has had. After a loss of the state, entries are
-  /// applied again, and a revoked token must not come back meanwhile.
-  private volatile TokenTable newestTokens = TokenTable.EMPTY;
+  /// The newest table of tokens and users that this machine has had. After a loss of the state,
+  /// entries are applied again, and a revoked token must not come back meanwhile.
+  private volatile AccessTable newestAccess = AccessTable.EMPTY;
 
   public SessionMachine(StateMachine machine, SessionTable table) {
     this.machine = machine;
@@ -57,7 +58,7 @@ public final class SessionMachine {
       case SessionCommand.Plain plain -> run(at, plain.command());
       case SessionCommand.Once once -> runOnce(at, once.header(), () -> run(at, once.command()));
       case SessionCommand.Cancel cancel -> table.cancel(at, cancel);
-      case SessionCommand.ChangeTokens tokenChange ->
+      case SessionCommand.ChangeAccess tokenChange ->
           runOnce(at, tokenChange.header(), () -> change(at, tokenChange.change()));
     };
   }
@@ -95,32 +96,32 @@ public final class SessionMachine {
         at, replyRule.reply(at, () -> machine.apply(at.index(), command)));
   }
 
-  private RequestState.Applied change(LogPosition at, TokenChange change) {
-    TokenTable.Changed changed = tokens.apply(at.index(), change);
+  private RequestState.Applied change(LogPosition at, AccessChange change) {
+    AccessTable.Changed changed = access.apply(at.index(), change);
     use(changed.table());
     return new RequestState.Applied(at, changed.reply());
   }
 
-  private void use(TokenTable table) {
-    tokens = table;
-    if (table.changedAt() > newestTokens.changedAt()) {
-      newestTokens = table;
+  private void use(AccessTable table) {
+    access = table;
+    if (table.changedAt() > newestAccess.changedAt()) {
+      newestAccess = table.changedAt() > hiddenUpTo ? table : table.withoutTokens();
     }
   }
 
-  /// The tokens of the cluster, as far as this node knows them. Any thread may call it.
-  public TokenTable tokens() {
-    return newestTokens;
+  /// The tokens and users of the cluster, as far as this node knows them. Any thread may call it.
+  public AccessTable access() {
+    return newestAccess;
   }
 
   /// The content of a snapshot. It is immutable.
   ///
   /// @param sessions must not be changed any more
-  public record State(StateMachine.State machine, SessionTable sessions, TokenTable tokens) {}
+  public record State(StateMachine.State machine, SessionTable sessions, AccessTable access) {}
 
   /// The current state, which another thread may save while this machine continues.
   public State state() {
-    return new State(machine.state(), table.copy(), tokens);
+    return new State(machine.state(), table.copy(), access);
   }
 
   /// Reads the output of [StateMachine.State], on any thread; changes nothing.
@@ -139,13 +140,13 @@ public final class SessionMachine {
   public void restore(State state) {
     machine.restore(state.machine());
     table = state.sessions().copy();
-    use(state.tokens());
+    use(state.access());
   }
 
   /// Clears the sessions and tokens, after the state machine has restarted without state.
   public void restart() {
     table = new SessionTable(limits);
-    tokens = TokenTable.EMPTY;
+    access = AccessTable.EMPTY;
   }
 
   /// See [ExternalMachine#savable].
@@ -167,15 +168,14 @@ public final class SessionMachine {
     if (machine instanceof StoreMachine store) {
       store.beginRestored(revision);
     }
-    use(new TokenTable(at.index(), (dropsTokens ? TokenTable.EMPTY : tokens).byId()));
+    AccessTable kept = dropsTokens ? access.withoutTokens() : access;
+    use(new AccessTable(at.index(), kept.byId(), kept.users()));
   }
 
-  /// Makes [#tokens] ignore all changes up to an entry. A restore that drops the tokens must not
+  /// Makes [#access] ignore the tokens up to an entry. A restore that drops the tokens must not
   /// accept them while the new cluster has no leader yet.
   public void hideTokensUpTo(long index) {
-    if (index >= newestTokens.changedAt()) {
-      newestTokens = new TokenTable(index, TokenTable.EMPTY.byId());
-    }
+    hiddenUpTo = index;
   }
 
   /// See [ExternalMachine#awaitReady].

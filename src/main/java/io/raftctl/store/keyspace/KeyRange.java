@@ -50,14 +50,4 @@ public record KeyRange(Bytes start, Bytes end) {
         ? key.equals(start)
         : key.compareTo(start) >= 0 && (isUnbounded() || key.compareTo(end) < 0);
   }
-
-  /// Whether every key of the range begins with the prefix.
-  public boolean isWithin(Bytes prefix) {
-    if (isSingleKey() || prefix.isEmpty()) {
-      return start.startsWith(prefix);
-    }
-    KeyRange allowed = prefix(prefix);
-    return start.startsWith(prefix)
-        && (allowed.isUnbounded() || (!isUnbounded() && end.compareTo(allowed.end) <= 0));
-  }
 }

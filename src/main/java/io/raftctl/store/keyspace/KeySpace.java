@@ -221,16 +221,6 @@ public final class KeySpace implements StateMachine.State {
     return leases;
   }
 
-  /// Whether all keys of some leases begin with a prefix. A lease that does not exist has no keys.
-  public boolean leasesAreWithin(Bytes prefix, List<Long> ids) {
-    return ids.stream()
-        .allMatch(
-            id -> {
-              Lease lease = leases.get(id);
-              return lease == null || lease.isWithin(prefix);
-            });
-  }
-
   public @Nullable KeyValue get(Bytes key) {
     return pairs.get(key);
   }

@@ -19,12 +19,6 @@ public record Lease(long id, long ttlSeconds, long remainingSeconds, TreePSet<By
     return new Lease(id, ttlSeconds, ttlSeconds, TreePSet.empty());
   }
 
-  /// Whether all of its keys begin with a prefix.
-  public boolean isWithin(Bytes prefix) {
-    // The keys are sorted. So if the first and the last begin with the prefix, all do.
-    return keys.isEmpty() || (keys.first().startsWith(prefix) && keys.last().startsWith(prefix));
-  }
-
   Lease withRemaining(long seconds) {
     return new Lease(id, ttlSeconds, Math.clamp(seconds, 0, ttlSeconds), keys);
   }

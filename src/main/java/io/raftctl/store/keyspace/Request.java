@@ -8,19 +8,23 @@ public sealed interface Request {
   /// A request that may be part of a transaction.
   sealed interface Operation extends Request {}
 
-  /// Whether the request uses only keys that begin with a prefix. A compaction concerns all keys,
-  /// and so does the end of a lease, because any key may be attached to it.
-  default boolean usesOnly(Bytes prefix) {
+  /// Whether the request reads and writes only these keys. A compaction concerns all keys, and so
+  /// does the end of a lease, because any key may be attached to it.
+  default boolean usesOnly(KeySet readable, KeySet writable) {
     return switch (this) {
-      case Range range -> range.keys().isWithin(prefix);
-      case Put put -> put.key().startsWith(prefix);
-      case DeleteRange delete -> delete.keys().isWithin(prefix);
+      case Range range -> readable.covers(range.keys());
+      case Put put -> {
+        KeyRange key = KeyRange.key(put.key());
+        yield writable.covers(key) && (!put.previous() || readable.covers(key));
+      }
+      case DeleteRange(KeyRange keys, boolean previous) ->
+          writable.covers(keys) && (!previous || readable.covers(keys));
       case Txn txn ->
-          txn.compares().stream().allMatch(compare -> compare.keys().isWithin(prefix))
-              && txn.success().stream().allMatch(operation -> operation.usesOnly(prefix))
-              && txn.failure().stream().allMatch(operation -> operation.usesOnly(prefix));
+          txn.compares().stream().allMatch(compare -> readable.covers(compare.keys()))
+              && txn.success().stream().allMatch(it -> it.usesOnly(readable, writable))
+              && txn.failure().stream().allMatch(it -> it.usesOnly(readable, writable));
       case LeaseGrant _ -> true;
-      case Compact _, LeaseRevoke _, LeaseTimes _, Settings _ -> prefix.isEmpty();
+      case Compact _, LeaseRevoke _, LeaseTimes _, Settings _ -> writable.isAll();
     };
   }
 

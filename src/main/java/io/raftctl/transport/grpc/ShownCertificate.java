@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Gives services the names in the certificate that the caller has shown.
 public final class ShownCertificate implements ServerInterceptor {
   private static final Context.Key<CertifiedName> NAME = Context.key("caller");
+  private static final String KEPT = CertifiedName.class.getName();
 
   /// The names in the certificate of the current call; null if it has shown none.
   public static @Nullable CertifiedName current() {
@@ -33,10 +34,17 @@ public final class ShownCertificate implements ServerInterceptor {
 
   /// The names in the certificate of the other side; null if it has shown none.
   public static @Nullable CertifiedName name(@Nullable SSLSession session) {
+    if (session == null) {
+      return null;
+    }
     try {
-      return session == null
-          ? null
-          : CertifiedName.of((X509Certificate) session.getPeerCertificates()[0]);
+      // Each request of a connection asks.
+      if (session.getValue(KEPT) instanceof CertifiedName known) {
+        return known;
+      }
+      CertifiedName name = CertifiedName.of((X509Certificate) session.getPeerCertificates()[0]);
+      session.putValue(KEPT, name);
+      return name;
     } catch (SSLPeerUnverifiedException e) {
       return null;
     }

@@ -165,22 +165,4 @@ class MoveEndToEndTest {
     start(raftctl, "fourth");
     assertThat(state()).isEqualTo(after);
   }
-
-  /// Otherwise everybody could read the keys that only some users of etcd could.
-  @Test
-  void snapshotWithAuthIsRefused() throws Exception {
-    start(etcd, "first");
-    ctl("user add root:secret");
-    ctl("auth enable");
-    ctl("--user root:secret snapshot save in.db");
-    ProcessRun run = own("snapshot restore in.db --cluster new --id a --data-dir new");
-    run.assertExit(6);
-    assertThat(run.err()).contains("has Auth on").hasLineCount(1);
-    assertThat(folder.resolve("new")).doesNotExist();
-    restore("in.db", "second");
-    stop();
-    ProcessRun start = server(raftctl, "second").run();
-    start.assertExit(6);
-    assertThat(start.err()).contains("has Auth on").hasLineCount(1);
-  }
 }

@@ -19,7 +19,7 @@ import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.Requests;
 import io.raftctl.server.TestSettings;
-import io.raftctl.statemachine.token.AccessToken;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;

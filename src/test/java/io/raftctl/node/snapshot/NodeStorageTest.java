@@ -9,6 +9,8 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
@@ -16,8 +18,6 @@ import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
@@ -63,8 +63,8 @@ final class NodeStorageTest {
     SessionMachine machine = machine();
     machine.apply(
         new LogPosition(BASE.term(), BASE.index() - 1),
-        new SessionCommand.ChangeTokens(
-            RequestHeader.first(new RequestId(2, 1), 0), new TokenChange.Create(TOKEN)));
+        new SessionCommand.ChangeAccess(
+            RequestHeader.first(new RequestId(2, 1), 0), new AccessChange.CreateToken(TOKEN)));
     machine.apply(
         new LogPosition(BASE.term(), BASE.index()),
         new SessionCommand.Once(RequestHeader.first(REQUEST, 0), command.getBytes(UTF_8)));
@@ -123,7 +123,7 @@ final class NodeStorageTest {
         .isInstanceOfSatisfying(
             RequestState.Applied.class,
             requestState -> assertThat(requestState.at().index()).isEqualTo(BASE.index()));
-    assertThat(machine.tokens().all()).containsExactly(TOKEN);
+    assertThat(machine.access().all()).containsExactly(TOKEN);
   }
 
   private List<String> files() throws IOException {

@@ -251,7 +251,7 @@ class SnapshotsTest {
         new AppliedState(
             new EntryId(1, 5),
             new byte[0],
-            new SessionMachine.State(large, now.sessions(), now.tokens()));
+            new SessionMachine.State(large, now.sessions(), now.access()));
     node.snapshots.want();
     node.snapshots.applied(1, taker -> taker.accept(state));
     assertThat(written).hasValueLessThan(parts / 2);

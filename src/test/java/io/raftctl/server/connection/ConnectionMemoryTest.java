@@ -21,9 +21,12 @@ import io.raftctl.proto.etcd.WatchCancelRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
+import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.Caller;
+import io.raftctl.service.NodeGate;
 import io.raftctl.service.budget.Share;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -75,7 +78,9 @@ class ConnectionMemoryTest {
     var other = KVGrpc.newBlockingStub(port.channel());
     assertThatThrownBy(() -> other.put(large))
         .hasMessage("RESOURCE_EXHAUSTED: the node has no memory left for this request; try again");
-    var passedOn = MetadataUtils.newAttachHeadersInterceptor(CallHeaders.passingOn(Caller.NODE));
+    var passedOn =
+        MetadataUtils.newAttachHeadersInterceptor(
+            CallHeaders.passingOn(new NodeGate(new NodeId("2"), AccessTable.EMPTY), Caller.NODE));
     assertThatThrownBy(() -> other.withInterceptors(passedOn).put(large))
         .as("a node that has passed the put on may send it again")
         .extracting(NodeRefusal::code)

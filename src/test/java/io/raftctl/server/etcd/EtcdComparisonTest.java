@@ -31,6 +31,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Programs;
 import io.raftctl.testing.Slow;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,14 +42,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Sends the same requests to an etcd with one node and to a cluster of three nodes of raftctl.
 /// Both must give the same replies and errors.
 @Slow
+@ParameterizedClass
+@ValueSource(strings = {"3.4", "3.5"})
 class EtcdComparisonTest {
   /// The same for all tests, because each begins with the keys that the one before has left.
   private static final long SEED =
@@ -65,18 +71,23 @@ class EtcdComparisonTest {
   private static ThreeNodes nodes;
   private static ManagedChannel toEtcd;
 
-  @BeforeAll
-  static void start(@TempDir Path folder) throws Exception {
-    etcd = Etcd.start(folder);
+  @Parameter private String release;
+
+  @BeforeParameterizedClassInvocation
+  static void start(String release, @TempDir Path folder) throws Exception {
+    etcd =
+        Etcd.start(
+            folder, release.equals("3.4") ? Etcd.program("etcd") : Programs.of("etcd-3.5", "etcd"));
     nodes = new ThreeNodes(folder);
     toEtcd = nodes.connect(Address.parse(etcd.endpoint()));
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation(injectArguments = false)
   static void stop() {
     if (nodes != null) {
       toEtcd.shutdownNow();
       nodes.close();
+      nodes = null;
     }
     if (etcd != null) {
       etcd.close();
@@ -209,7 +220,7 @@ class EtcdComparisonTest {
   }
 
   /// The reply without the fields that differ between clusters, or the error.
-  private static String answer(Channel channel, Message request) {
+  static String answer(Channel channel, Message request) {
     KVBlockingStub stub = KVGrpc.newBlockingStub(channel);
     LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
     try {

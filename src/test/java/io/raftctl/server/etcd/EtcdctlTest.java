@@ -113,7 +113,11 @@ class EtcdctlTest {
   }
 
   @Test
-  void missingServicesAreUnimplemented() throws Exception {
-    assertThat(ours("user", "list").err()).contains("code = Unimplemented");
+  void commandsForUsersPrintTheSame() throws Exception {
+    assertSame("", "user", "add", "ann:open");
+    assertSame("", "role", "add", "app");
+    assertSame("", "role", "grant-permission", "app", "read", "app/", "--prefix");
+    assertSame("", "user", "grant-role", "ann", "app");
+    assertSame("", "user", "get", "ann", "--detail");
   }
 }

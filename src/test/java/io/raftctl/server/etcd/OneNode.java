@@ -10,7 +10,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeServices;
 import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.AccessControl;
+import io.raftctl.service.TestAccess;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.MembersWatch;
@@ -78,7 +78,7 @@ final class OneNode implements AutoCloseable {
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});
-    grpc = services.grpc(new AccessControl(node, false, _ -> {}), null);
+    grpc = services.grpc(TestAccess.of(node, false, _ -> {}), null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .bossEventLoopGroup(io.group())

@@ -37,15 +37,15 @@ import io.raftctl.server.etcd.json.JsonGateway;
 import io.raftctl.server.http.RequestOrigin;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.TestAccess;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.fault.ShiftedClock;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.testing.Await;
@@ -377,8 +377,8 @@ class OneNodeTest {
   void readThatWaitsWhileItsTokenIsRevokedIsRefused() throws Exception {
     String token = Tokens.create();
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
-    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
-    one.node.beforeState = () -> one.node.tokens = TokenTable.EMPTY;
+    one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
+    one.node.beforeState = () -> one.node.access = AccessTable.EMPTY;
     Credentials client = new Credentials(null, token, true);
     RouteResponse answer = answer(client, "/v3/kv/range", "{\"key\":\"YQ==\"}");
     assertThat(new String(answer.body(), UTF_8)).contains("the token is unknown or revoked");
@@ -486,7 +486,7 @@ class OneNodeTest {
   private Credentials readerOfA() {
     String token = Tokens.create();
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "a");
-    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     return new Credentials(null, token, true);
   }
 
@@ -508,7 +508,7 @@ class OneNodeTest {
 
   /// Sends a request in JSON.
   private RouteResponse answer(Credentials client, String path, String body) throws Exception {
-    return new JsonGateway(one.services.etcdMethods(), new AccessControl(one.node, false, _ -> {}))
+    return new JsonGateway(one.services.etcdMethods(), TestAccess.of(one.node, false, _ -> {}))
         .answer(request("POST", path, Map.of(), client, body), Caller.NODE)
         .get(30, TimeUnit.SECONDS);
   }
@@ -585,12 +585,12 @@ class OneNodeTest {
   void watchEndsWhenTheTokenOfItsClientIsRevoked() throws Exception {
     String token = Tokens.create();
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
-    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     String watch = "{\"create_request\":{\"key\":\"YQ==\"}}";
     Credentials client = new Credentials(null, token, true);
     RouteResponse.Stream stream =
         Objects.requireNonNull(answer(client, "/v3/watch", watch).stream());
-    one.node.tokens = TokenTable.EMPTY;
+    one.node.access = AccessTable.EMPTY;
     put("a");
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     stream.writeTo(lines);

@@ -23,9 +23,9 @@ import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
@@ -103,7 +103,7 @@ class PassedOnTest {
   private <S extends AbstractStub<S>> S withToken(S stub) {
     String token = Tokens.create();
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/");
-    follower.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    follower.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

@@ -42,7 +42,8 @@ class QuotaAlarmTest {
           100_000,
           0,
           new Retention.Unlimited(),
-          Duration.ofMinutes(10));
+          Duration.ofMinutes(10),
+          EtcdSettings.DEFAULT.loginLifetime());
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -41,7 +41,8 @@ class QuotaTest {
                 QUOTA_BYTES,
                 0,
                 standard.retention(),
-                standard.progressInterval()));
+                standard.progressInterval(),
+                EtcdSettings.DEFAULT.loginLifetime()));
   }
 
   @AfterEach

@@ -83,11 +83,11 @@ final class RandomCalls {
     return random.nextInt(12) == 0;
   }
 
-  private ByteString key() {
+  ByteString key() {
     return random.nextInt(60) == 0 ? ByteString.EMPTY : KEYS.get(random.nextInt(KEYS.size()));
   }
 
-  private ByteString end() {
+  ByteString end() {
     return switch (random.nextInt(4)) {
       case 0 -> ByteString.EMPTY;
       case 1 -> FROM_KEY;

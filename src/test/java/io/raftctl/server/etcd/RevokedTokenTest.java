@@ -23,7 +23,7 @@ import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.Requests;
 import io.raftctl.server.TestServer;
-import io.raftctl.statemachine.token.AccessToken;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;

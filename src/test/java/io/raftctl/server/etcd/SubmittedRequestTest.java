@@ -14,9 +14,9 @@ import io.raftctl.proto.v1.CommandRequest;
 import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
@@ -80,7 +80,7 @@ class SubmittedRequestTest {
   private ClientGrpc.ClientBlockingV2Stub clientOfApp() {
     String token = Tokens.create();
     AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/");
-    one.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(known)).table();
+    one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

@@ -31,6 +31,7 @@ import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.MembersWatch;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
@@ -128,7 +129,7 @@ class PeerAdminTest {
                 "test",
                 SELF,
                 new TreeMap<>(members),
-                new NodeGate(SELF),
+                new NodeGate(SELF, AccessTable.EMPTY),
                 faults,
                 new MessageCounts(),
                 new MembersWatch(),

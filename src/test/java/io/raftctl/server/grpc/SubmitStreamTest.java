@@ -26,13 +26,13 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.TestServer;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
 import io.raftctl.testing.Await;
 import java.time.Duration;
 import java.util.Collections;
@@ -327,7 +327,7 @@ class SubmitStreamTest {
     awaitOutcomes(1);
     assertThat(end).isNotDone();
 
-    server.node.tokens = TokenTable.EMPTY;
+    server.node.access = AccessTable.EMPTY;
     send(request(2, "b"));
     assertEndsAsRevoked();
     assertThat(server.node.committed(1)).hasSize(1);
@@ -341,7 +341,7 @@ class SubmitStreamTest {
     send(request(1, "a"));
     Await.until("the command is under way", () -> server.node.held() == 1);
 
-    server.node.tokens = TokenTable.EMPTY;
+    server.node.access = AccessTable.EMPTY;
     send(request(2, "b"));
     // This call arrives after the batch, on the same connection.
     var _ = AdminGrpc.newBlockingStub(server.channel()).status(StatusRequest.getDefaultInstance());
@@ -355,7 +355,7 @@ class SubmitStreamTest {
   private void openWithToken() {
     String token = Tokens.create();
     AccessToken writer = new AccessToken(Tokens.hash(token), "", List.of("write"), "");
-    server.node.tokens = TokenTable.EMPTY.apply(1, new TokenChange.Create(writer)).table();
+    server.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(writer)).table();
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);

@@ -15,10 +15,11 @@ import io.raftctl.server.EchoNode;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.TestAccess;
 import io.raftctl.service.budget.RequestMemory;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
-import io.raftctl.statemachine.token.TokenTable;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.testing.Browser;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.ByteArrayOutputStream;
@@ -49,14 +50,14 @@ class RouterTest {
   /// Answers with the prefix that the client may use. The parameter `revoke` revokes all tokens.
   private RouteResponse prefix(RouteRequest request, Caller caller) {
     if (request.query().containsKey("revoke")) {
-      node.tokens = TokenTable.EMPTY;
+      node.access = AccessTable.EMPTY;
     }
     return HttpProblems.line(200, "prefix '" + caller.permissions().prefix() + "'");
   }
 
   private void writeLong(OutputStream target) throws IOException {
     target.write("before".getBytes(UTF_8));
-    node.tokens = TokenTable.EMPTY;
+    node.access = AccessTable.EMPTY;
     target.write("after".getBytes(UTF_8));
   }
 
@@ -85,13 +86,13 @@ class RouterTest {
   void start() {
     node = new EchoNode(new NodeId("1"));
     node.leader = new NodeId("1");
-    node.tokens =
-        TokenTable.EMPTY
-            .apply(1, new TokenChange.Create(tokenOf(token, "")))
+    node.access =
+        AccessTable.EMPTY
+            .apply(1, new AccessChange.CreateToken(tokenOf(token, "")))
             .table()
-            .apply(2, new TokenChange.Create(tokenOf(limited, "app/")))
+            .apply(2, new AccessChange.CreateToken(tokenOf(limited, "app/")))
             .table();
-    AccessControl access = new AccessControl(node, true, _ -> {});
+    AccessControl access = TestAccess.of(node, true, _ -> {});
     Login login = new Login(access, () -> HttpProblems.line(200, "the page"));
     routes = new Router(table(login), access, List::of);
   }

@@ -11,6 +11,7 @@ import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.admin.Peers.StatusAnswer;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -116,7 +117,7 @@ class ClusterStatusTest {
             "test",
             self,
             new TreeMap<>(MEMBERS),
-            new NodeGate(self),
+            new NodeGate(self, AccessTable.EMPTY),
             new FaultControl(
                 self, MEMBERS.keySet(), false, new LinkFaults(self), null, null, traffic),
             traffic,

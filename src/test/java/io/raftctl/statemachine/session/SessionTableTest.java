@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.raftctl.api.RequestId;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestState.Applied;
 import io.raftctl.statemachine.session.RequestState.Cancelled;
 import io.raftctl.statemachine.session.RequestState.Forgotten;
 import io.raftctl.statemachine.session.RequestState.NotYetApplied;
-import io.raftctl.statemachine.token.AccessToken;
-import io.raftctl.statemachine.token.TokenChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,25 +72,25 @@ class SessionTableTest {
   void revokedTokenDoesNotComeBackWhileEntriesAreAppliedAgain() {
     AccessToken token = new AccessToken("ab".repeat(32), "", List.of("read"), "");
     SessionCommand create =
-        new SessionCommand.ChangeTokens(
-            RequestHeader.first(id(8, 1), 0), new TokenChange.Create(token));
+        new SessionCommand.ChangeAccess(
+            RequestHeader.first(id(8, 1), 0), new AccessChange.CreateToken(token));
     SessionCommand revoke =
-        new SessionCommand.ChangeTokens(
-            RequestHeader.first(id(9, 1), 0), new TokenChange.Revoke(token.id()));
+        new SessionCommand.ChangeAccess(
+            RequestHeader.first(id(9, 1), 0), new AccessChange.RevokeToken(token.id()));
     LogPosition first = next();
     LogPosition second = next();
     sessions.apply(first, create);
-    assertThat(sessions.tokens().all()).containsExactly(token);
+    assertThat(sessions.access().all()).containsExactly(token);
     sessions.apply(second, revoke);
-    assertThat(sessions.tokens().all()).isEmpty();
+    assertThat(sessions.access().all()).isEmpty();
 
     sessions.restart();
     sessions.apply(first, create);
-    assertThat(sessions.tokens().all()).isEmpty();
-    assertThat(sessions.state().tokens().all()).containsExactly(token);
+    assertThat(sessions.access().all()).isEmpty();
+    assertThat(sessions.state().access().all()).containsExactly(token);
     sessions.apply(second, revoke);
     assertThat(sessions.apply(next(), create)).as("a late repetition").isInstanceOf(Applied.class);
-    assertThat(sessions.tokens().all()).isEmpty();
+    assertThat(sessions.access().all()).isEmpty();
   }
 
   private RequestState cancel(RequestId id, long since) {

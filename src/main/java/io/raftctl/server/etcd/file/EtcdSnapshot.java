@@ -6,7 +6,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.proto.etcd.StoredLease;
-import io.raftctl.storage.StorageException;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
@@ -31,6 +32,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pcollections.TreePMap;
 
 /// A key space as a snapshot of etcd: a database in [BoltFormat], followed by its SHA-256.
 ///
@@ -39,9 +41,9 @@ import java.util.TreeMap;
 /// | `key` | revision (8) `_` position (8), then `t` if deleted | `mvccpb.KeyValue` |
 /// | `lease` | id (8) | [StoredLease] |
 /// | `meta` | `finishedCompactRev`, `scheduledCompactRev` | a revision, as in `key` |
-/// | `auth` | `authEnabled` | 1 or 0 |
 ///
-/// These numbers are big-endian. The members and alarms are not read, and are written empty.
+/// [AuthRecords] has the users. These numbers are big-endian. The members and alarms are not read,
+/// and are written empty.
 public final class EtcdSnapshot {
   public static final int HASH_BYTES = 32;
 
@@ -52,7 +54,7 @@ public final class EtcdSnapshot {
   private static final List<String> COMPACTIONS =
       List.of("finishedCompactRev", "scheduledCompactRev");
   private static final List<String> EMPTY =
-      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+      List.of("alarm", "cluster", "members", "members_removed");
 
   private final KeySpace keys;
 
@@ -65,7 +67,7 @@ public final class EtcdSnapshot {
   private final BoltWriter database;
 
   /// Prepares a snapshot, in a time that grows with the data.
-  public EtcdSnapshot(KeySpace keys) throws IOException {
+  public EtcdSnapshot(KeySpace keys, UserTable users) throws IOException {
     this.keys = keys;
     this.start = keys.unbrokenSince();
     try {
@@ -74,7 +76,7 @@ public final class EtcdSnapshot {
       throw new AssertionError("the history has its own start", e);
     }
     Arrays.sort(oldest, Comparator.comparingLong(KeyValue::modRevision));
-    SortedMap<String, BoltWriter.Bucket> buckets = new TreeMap<>();
+    SortedMap<String, BoltWriter.Bucket> buckets = new TreeMap<>(AuthRecords.buckets(users));
     EMPTY.forEach(name -> buckets.put(name, _ -> {}));
     buckets.put("key", this::addKeys);
     buckets.put("lease", this::addLeases);
@@ -177,18 +179,10 @@ public final class EtcdSnapshot {
   }
 
   /// The content of a database.
-  ///
-  /// @param users the number of users, which `keys` does not have
-  public record Content(KeySpace keys, boolean hasAuth, long users) {
-    /// @param name of the file in the message
-    /// @throws StorageException if etcd would admit only its users
-    public void requireNoAuth(String name) {
-      if (hasAuth) {
-        throw new StorageException(
-            name
-                + " has Auth on, and raftctl has no users of etcd; protect etcd by certificates,"
-                + " run 'etcdctl auth disable', and save another snapshot");
-      }
+  public record Content(KeySpace keys, UserTable users) {
+    /// The users as a part of the replicated state, after the entry with this index.
+    public AccessTable access(long index) {
+      return users.isUsed() ? new AccessTable(index, TreePMap.empty(), users) : AccessTable.EMPTY;
     }
   }
 
@@ -221,12 +215,13 @@ public final class EtcdSnapshot {
   static Content readDatabase(Path file, String name) throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {
       BoltReader database =
-          new BoltReader(channel, name, List.of("key", "lease", "meta", "auth", "authUsers"));
+          new BoltReader(
+              channel, name, List.of("key", "lease", "meta", "auth", "authUsers", "authRoles"));
       try {
         return content(database);
       } catch (InvalidProtocolBufferException e) {
-        throw database.damaged("a key or a lease cannot be read");
-      } catch (KeyImport.ContradictionException e) {
+        throw database.damaged("a key, a lease or a user cannot be read");
+      } catch (KeyImport.ContradictionException | IllegalArgumentException e) {
         throw database.damaged(String.valueOf(e.getMessage()));
       }
     }
@@ -251,16 +246,7 @@ public final class EtcdSnapshot {
           keys.addLease(lease.getID(), lease.getTTL());
         });
     database.read("key", (key, value) -> addRow(key, value, keys, database));
-    boolean[] hasAuth = {false};
-    database.read(
-        "auth",
-        (key, value) ->
-            hasAuth[0] |=
-                US_ASCII.decode(key).toString().equals("authEnabled")
-                    && value.equals(ByteBuffer.wrap(new byte[] {1})));
-    long[] users = {0};
-    database.read("authUsers", (_, _) -> users[0]++);
-    return new Content(keys.finish(), hasAuth[0], users[0]);
+    return new Content(keys.finish(), AuthRecords.read(database));
   }
 
   private static void addRow(ByteBuffer key, ByteBuffer value, KeyImport keys, BoltReader database)

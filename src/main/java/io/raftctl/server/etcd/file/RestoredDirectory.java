@@ -4,10 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.proto.etcd.StoredEntry;
 import io.raftctl.proto.etcd.StoredRecord;
 import io.raftctl.proto.etcd.StoredState;
-import io.raftctl.storage.StorageException;
-import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.statemachine.access.AccessFormat;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -72,18 +72,17 @@ public record RestoredDirectory(Path directory) {
     return true;
   }
 
-  /// @throws StorageException if it has Auth on
-  public KeySpace keys() throws IOException {
+  public EtcdSnapshot.Content content() throws IOException {
     Path file = directory.resolve("member/snap/db");
-    EtcdSnapshot.Content content = EtcdSnapshot.readDatabase(file, file.toString());
-    content.requireNoAuth(file.toString());
-    return content.keys();
+    return EtcdSnapshot.readDatabase(file, file.toString());
   }
 
   /// Eight letters and digits that differ for different states.
-  public static String fingerprint(KeySpace keys) throws IOException {
+  public static String fingerprint(EtcdSnapshot.Content content) throws IOException {
     MessageDigest hash = EtcdSnapshot.sha256();
-    keys.write(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+    var bytes = new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+    content.keys().write(bytes);
+    AccessFormat.write(content.access(0), bytes);
     return HexFormat.of().formatHex(hash.digest(), 0, 4);
   }
 }

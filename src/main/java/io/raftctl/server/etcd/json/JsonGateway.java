@@ -5,6 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.RouteRequest;
@@ -51,6 +53,21 @@ public final class JsonGateway {
           Map.entry("/v3/maintenance/transfer-leadership", "etcdserverpb.Maintenance/MoveLeader"),
           Map.entry("/v3/auth/status", "etcdserverpb.Auth/AuthStatus"),
           Map.entry("/v3/auth/authenticate", "etcdserverpb.Auth/Authenticate"),
+          Map.entry("/v3/auth/enable", "etcdserverpb.Auth/AuthEnable"),
+          Map.entry("/v3/auth/disable", "etcdserverpb.Auth/AuthDisable"),
+          Map.entry("/v3/auth/user/add", "etcdserverpb.Auth/UserAdd"),
+          Map.entry("/v3/auth/user/get", "etcdserverpb.Auth/UserGet"),
+          Map.entry("/v3/auth/user/list", "etcdserverpb.Auth/UserList"),
+          Map.entry("/v3/auth/user/delete", "etcdserverpb.Auth/UserDelete"),
+          Map.entry("/v3/auth/user/changepw", "etcdserverpb.Auth/UserChangePassword"),
+          Map.entry("/v3/auth/user/grant", "etcdserverpb.Auth/UserGrantRole"),
+          Map.entry("/v3/auth/user/revoke", "etcdserverpb.Auth/UserRevokeRole"),
+          Map.entry("/v3/auth/role/add", "etcdserverpb.Auth/RoleAdd"),
+          Map.entry("/v3/auth/role/get", "etcdserverpb.Auth/RoleGet"),
+          Map.entry("/v3/auth/role/list", "etcdserverpb.Auth/RoleList"),
+          Map.entry("/v3/auth/role/delete", "etcdserverpb.Auth/RoleDelete"),
+          Map.entry("/v3/auth/role/grant", "etcdserverpb.Auth/RoleGrantPermission"),
+          Map.entry("/v3/auth/role/revoke", "etcdserverpb.Auth/RoleRevokePermission"),
           Map.entry("/v3/lock/lock", "v3lockpb.Lock/Lock"),
           Map.entry("/v3/lock/unlock", "v3lockpb.Lock/Unlock"),
           Map.entry("/v3/election/campaign", "v3electionpb.Election/Campaign"),
@@ -58,10 +75,6 @@ public final class JsonGateway {
           Map.entry("/v3/election/leader", "v3electionpb.Election/Leader"),
           Map.entry("/v3/election/observe", "v3electionpb.Election/Observe"),
           Map.entry("/v3/election/resign", "v3electionpb.Election/Resign"));
-
-  private static final Status NO_USERS =
-      Status.UNIMPLEMENTED.withDescription(
-          "users and roles of etcd are not served; use certificates and tokens of raftctl");
 
   private final Map<String, RpcMethod<?, ?>> methods = new HashMap<>();
   private final AccessControl access;
@@ -72,12 +85,9 @@ public final class JsonGateway {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
-  public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller reader) {
+  public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller anybody) {
     String path = request.path().replaceFirst("^/v3beta/", "/v3/");
     String name = METHODS.get(path);
-    if (name == null && path.startsWith("/v3/auth/")) {
-      return CompletableFuture.completedFuture(JsonErrors.response(NO_USERS));
-    }
     if (name == null) {
       throw RequestException.noRoute(request.route());
     }
@@ -98,11 +108,13 @@ public final class JsonGateway {
     Caller caller;
     List<Q> messages;
     try {
-      caller =
-          access.admit(request.client(), method.role(), Entrance.HTTP).withMemory(request.memory());
+      caller = method.admit(access, request.client(), Entrance.HTTP).withMemory(request.memory());
       messages = JsonMessages.parse(request.body(), Objects.requireNonNull(empty));
     } catch (RequestException refusal) {
-      Status denied = Status.PERMISSION_DENIED.withDescription(refusal.message());
+      Status denied =
+          refusal.code() == ErrorCode.DENIED && refusal.refusal() == null
+              ? Status.PERMISSION_DENIED.withDescription(refusal.message())
+              : GrpcProblems.encode(refusal, Entrance.HTTP).getStatus();
       return CompletableFuture.completedFuture(JsonErrors.response(denied));
     } catch (StatusRuntimeException unreadable) {
       return CompletableFuture.completedFuture(JsonErrors.response(unreadable.getStatus()));

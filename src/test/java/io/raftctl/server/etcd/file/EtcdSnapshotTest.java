@@ -3,6 +3,7 @@ package io.raftctl.server.etcd.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;
@@ -51,7 +52,7 @@ class EtcdSnapshotTest {
 
   private static byte[] written(KeySpace keys) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    EtcdSnapshot snapshot = new EtcdSnapshot(keys);
+    EtcdSnapshot snapshot = new EtcdSnapshot(keys, TestUsers.table().users());
     bytes.write(snapshot.writeDatabase(bytes));
     assertThat(bytes.size()).isEqualTo(snapshot.databaseBytes() + EtcdSnapshot.HASH_BYTES);
     return bytes.toByteArray();
@@ -77,7 +78,9 @@ class EtcdSnapshotTest {
   }
 
   private void assertComesBack(KeySpace keys) throws Exception {
-    KeySpace read = stored(EtcdSnapshot.read(file(written(keys)), "file"));
+    EtcdSnapshot.Content content = EtcdSnapshot.read(file(written(keys)), "file");
+    assertThat(content.users()).isEqualTo(TestUsers.table().withoutLogins().users());
+    KeySpace read = stored(content);
     long start = keys.unbrokenSince();
     assertThat(read.revision()).isEqualTo(keys.revision());
     assertThat(read.unbrokenSince()).isEqualTo(start);

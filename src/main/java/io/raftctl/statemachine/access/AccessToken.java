@@ -1,4 +1,4 @@
-package io.raftctl.statemachine.token;
+package io.raftctl.statemachine.access;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 /// @param name the purpose or the owner of the token, for people; may be empty
 /// @param roles the names of the roles, in the order of the alphabet; at least one
 /// @param prefix the token gives access only to keys that begin with it; empty for all keys
-public record AccessToken(String hash, String name, List<String> roles, String prefix) {
+/// @param endMillis the time at which it expires, since 1970; 0 if it never does
+public record AccessToken(
+    String hash, String name, List<String> roles, String prefix, long endMillis) {
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
   private static final int ID_CHARS = 8;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{" + ID_CHARS + "}");
@@ -42,6 +44,14 @@ public record AccessToken(String hash, String name, List<String> roles, String p
     if (roles.isEmpty() || roles.size() > ROLES_MAX) {
       throw new IllegalArgumentException("a token must have 1 to " + ROLES_MAX + " roles");
     }
+  }
+
+  public AccessToken(String hash, String name, List<String> roles, String prefix) {
+    this(hash, name, roles, prefix, 0);
+  }
+
+  public boolean hasExpired(long nowMillis) {
+    return endMillis != 0 && nowMillis >= endMillis;
   }
 
   /// The short name of the token in lists and in messages for operators: the first digits of its

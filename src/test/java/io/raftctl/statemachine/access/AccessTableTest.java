@@ -1,4 +1,4 @@
-package io.raftctl.statemachine.token;
+package io.raftctl.statemachine.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// The tokens of a cluster, and their bytes in snapshots.
-class TokenTableTest {
+class AccessTableTest {
   private static AccessToken token(String hashDigits, String name) {
     return new AccessToken(
         hashDigits + "0".repeat(64 - hashDigits.length()), name, List.of("write", "read"), "app/");
@@ -22,31 +22,34 @@ class TokenTableTest {
   @Test
   void createdTokenIsFoundByItsHashOnly() {
     AccessToken token = token("0123456789", "ann");
-    TokenTable table = TokenTable.EMPTY.apply(7, new TokenChange.Create(token)).table();
+    AccessTable table = AccessTable.EMPTY.apply(7, new AccessChange.CreateToken(token)).table();
     assertThat(table.ofHash(token.hash())).isEqualTo(token);
     assertThat(table.ofHash(token("01234567ff", "").hash())).as("the same id").isNull();
     assertThat(table.changedAt()).isEqualTo(7);
-    assertThat(table.apply(9, new TokenChange.Revoke("01234567")).table().all()).isEmpty();
+    assertThat(table.apply(9, new AccessChange.RevokeToken("01234567")).table().all()).isEmpty();
   }
 
   @Test
   void secondTokenWithTheSameIdIsRefused() {
-    TokenChange first = new TokenChange.Create(token("0123456789", "ann"));
-    TokenTable table = TokenTable.EMPTY.apply(1, first).table();
+    AccessChange first = new AccessChange.CreateToken(token("0123456789", "ann"));
+    AccessTable table = AccessTable.EMPTY.apply(1, first).table();
     assertThat(table.apply(2, first).reply().ok()).as("a repetition").isTrue();
-    TokenTable.Changed second = table.apply(3, new TokenChange.Create(token("01234567ff", "eve")));
+    AccessTable.Changed second =
+        table.apply(3, new AccessChange.CreateToken(token("01234567ff", "eve")));
     assertThat(second.reply().text()).isEqualTo("another token has the id 01234567");
     assertThat(second.table()).isEqualTo(table);
   }
 
   @Test
   void numberOfTokensIsLimited() {
-    TokenTable table = TokenTable.EMPTY;
-    for (int i = 0; i < TokenTable.TOKENS_MAX; i++) {
-      table = table.apply(i + 1, new TokenChange.Create(token("%08x".formatted(i), ""))).table();
+    AccessTable table = AccessTable.EMPTY;
+    for (int i = 0; i < AccessTable.TOKENS_MAX; i++) {
+      table =
+          table.apply(i + 1, new AccessChange.CreateToken(token("%08x".formatted(i), ""))).table();
     }
-    assertThat(table.all()).hasSize(TokenTable.TOKENS_MAX);
-    assertThat(table.apply(99_999, new TokenChange.Create(token("ffffffff", ""))).reply().text())
+    assertThat(table.all()).hasSize(AccessTable.TOKENS_MAX);
+    assertThat(
+            table.apply(99_999, new AccessChange.CreateToken(token("ffffffff", ""))).reply().text())
         .isEqualTo("there are 10000 tokens, which is the limit");
   }
 
@@ -65,14 +68,15 @@ class TokenTableTest {
 
   @Test
   void bytesOfATableStayTheSame() throws IOException {
-    TokenTable table =
-        TokenTable.EMPTY
+    AccessTable table =
+        AccessTable.EMPTY
             .apply(
                 5,
-                new TokenChange.Create(new AccessToken("ab".repeat(32), "é", List.of("read"), "p")))
+                new AccessChange.CreateToken(
+                    new AccessToken("ab".repeat(32), "é", List.of("read"), "p")))
             .table();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    TokenFormat.write(table, new DataOutputStream(bytes));
+    AccessFormat.write(table, new DataOutputStream(bytes));
     assertThat(HexFormat.of().formatHex(bytes.toByteArray()))
         .isEqualTo(
             "00000001" // version
@@ -84,10 +88,10 @@ class TokenTableTest {
                 + "000170" // its prefix
                 + "01" // one role
                 + "000472656164");
-    assertThat(TokenFormat.read(in(bytes.toByteArray()))).isEqualTo(table);
+    assertThat(AccessFormat.read(in(bytes.toByteArray()))).isEqualTo(table);
     byte[] later = bytes.toByteArray();
     later[3] = 2;
-    assertThatThrownBy(() -> TokenFormat.read(in(later)))
+    assertThatThrownBy(() -> AccessFormat.read(in(later)))
         .hasMessageContaining("tokens of version 2");
   }
 

@@ -1,0 +1,107 @@
+package io.raftctl.cli.command;
+
+import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.FileErrors;
+import io.raftctl.client.UserLogin;
+import io.raftctl.security.Tokens;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// The access token or the user of a client: `--token-file`, or `--user` and `--password-file`, or
+/// their environment variables.
+///
+/// No option takes a token or a password itself, because other users of the machine can see command
+/// lines.
+public final class IdentityOptions {
+  /// The maximum number of bytes kept. A token or a password is shorter, even with a byte-order
+  /// mark and blanks.
+  private static final int BYTES_MAX = 1024;
+
+  private final OptionSpec file;
+  private final OptionSpec user;
+  private final OptionSpec passwordFile;
+
+  IdentityOptions(Syntax syntax) {
+    file =
+        syntax.option(
+            "--token-file", "FILE", "File with an access token; - reads a line of standard input.");
+    user = syntax.option("--user", "NAME", "Log in as this user.");
+    passwordFile = syntax.option("--password-file", "FILE", "File with the password; - as above.");
+  }
+
+  /// Sends the token with all requests of this process from now on. Without these options, requests
+  /// have no token, even if an earlier command at the same prompt had one.
+  ///
+  /// @param cluster the nodes at which a user logs in
+  /// @throws ClusterException if a file is unusable, or the login fails
+  void useInProcess(Console console, Endpoints cluster, Duration timeout) throws ClusterException {
+    Tokens.useInProcess(null);
+    String ofToken = Options.file(file, console.env());
+    String name = Options.valueOr(user, console.env().getOrDefault(Options.variable(user), ""));
+    String ofPassword = Options.file(passwordFile, console.env());
+    if (user.getValue() != null && file.getValue() != null) {
+      throw ClusterException.usage(
+          "--user and --token-file exclude each other", "give one of them");
+    }
+    if (name.contains(":")) {
+      throw ClusterException.usage(
+          "--user takes only a name", "put the password into a file, and give --password-file");
+    }
+    if (!ofToken.isEmpty() && user.getValue() == null) {
+      Tokens.useInProcess(token(console, ofToken));
+    } else if (name.isEmpty() != ofPassword.isEmpty()) {
+      throw ClusterException.usage(
+          name.isEmpty() ? "--password-file needs --user" : "--user needs --password-file",
+          "give both, or set RAFTCTL_USER and RAFTCTL_PASSWORD_FILE");
+    } else if (!name.isEmpty()) {
+      String password = read(console, ofPassword, "password").lines().findFirst().orElse("");
+      Tokens.useCurrentInProcess(new UserLogin(cluster, name, password, timeout)::token);
+    }
+  }
+
+  private static String token(Console console, String name) throws ClusterException {
+    String token = read(console, name, "token").strip();
+    if (!Tokens.isToken(token)) {
+      throw ClusterException.usage(
+          (name.equals("-") ? "the first line of standard input" : name)
+              + " is not an access token",
+          "'raftctl token create' prints one");
+    }
+    return token;
+  }
+
+  private static String read(Console console, String name, String secret) throws ClusterException {
+    try {
+      return name.equals("-") ? line(console.in()) : content(console, name);
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "cannot read the %s in %s: %s".formatted(secret, name, FileErrors.reason(e)),
+          "name a readable file");
+    }
+  }
+
+  private static String content(Console console, String name) throws IOException {
+    try (InputStream in = new TextInput(Files.newInputStream(console.directory().resolve(name)))) {
+      return new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+    }
+  }
+
+  /// Reads one line, and leaves the rest to the command.
+  private static String line(InputStream in) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+      if (line.size() < BYTES_MAX) {
+        line.write(next);
+      }
+    }
+    return line.toString(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,88 @@
+package io.raftctl.client;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.security.ClientCredentials;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The token of a user, for a command of any length. Any thread may call.
+public final class UserLogin {
+  /// A node that has not seen a token refuses it after five minutes, by default.
+  private static final Duration RENEWAL = Duration.ofMinutes(1);
+
+  /// The time limit of a login at one node. It includes the wait for a new leader.
+  private static final Duration ATTEMPT_MAX = Duration.ofSeconds(3);
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final Endpoints cluster;
+  private final String user;
+  private final String password;
+  private @Nullable String token;
+  private Deadline renewal = Deadline.after(RENEWAL);
+
+  /// Logs in.
+  ///
+  /// @throws ClusterException if the password is wrong, or no node answers in time
+  public UserLogin(Endpoints cluster, String user, String password, Duration timeout)
+      throws ClusterException {
+    this.cluster = cluster;
+    this.user = user;
+    this.password = password;
+    Deadline deadline = Deadline.after(timeout);
+    ClusterException failure = logIn(deadline);
+    while (failure != null) {
+      boolean isTemporary = failure.problem().code() == ErrorCode.UNAVAILABLE;
+      if (!isTemporary || !ClusterClient.pause(PAUSE) || deadline.isOver()) {
+        throw isTemporary ? new ClusterException(cluster.helped(failure.problem())) : failure;
+      }
+      failure = logIn(deadline);
+    }
+  }
+
+  /// Null while Auth is off. If a renewal fails, the old token stays.
+  public synchronized @Nullable String token() {
+    if (renewal.isOver()) {
+      // The request for a token must not ask for one itself.
+      var _ = ClientCredentials.separately(() -> logIn(Deadline.after(ATTEMPT_MAX)) == null);
+    }
+    return token;
+  }
+
+  /// Asks one node after the other.
+  ///
+  /// @return the last failure, or null
+  private @Nullable ClusterException logIn(Deadline deadline) {
+    ClusterException failure = null;
+    for (Address node : cluster.all()) {
+      try {
+        token = ask(new NodeClient(node, deadline.atMost(ATTEMPT_MAX)));
+        renewal = Deadline.after(RENEWAL);
+        return null;
+      } catch (ClusterException e) {
+        failure = e;
+        if (e.problem().code() != ErrorCode.UNAVAILABLE || deadline.isOver()) {
+          break;
+        }
+      }
+    }
+    renewal = Deadline.after(ATTEMPT_MAX);
+    return failure;
+  }
+
+  private @Nullable String ask(NodeClient node) throws ClusterException {
+    JsonObject request = new JsonObject(Map.of("name", user, "password", password));
+    try {
+      return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));
+    } catch (ClusterException e) {
+      if (e.problem().message().equals("authentication is not enabled")) {
+        return null;
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package io.raftctl.server.etcd;
+
+import static io.raftctl.security.ClientRole.READ;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.raftctl.proto.etcd.*;
+import io.raftctl.security.Passwords;
+import io.raftctl.server.etcd.file.AuthRecords;
+import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.UserService;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.statemachine.access.KeyGrant;
+import io.raftctl.statemachine.access.UserChange;
+import io.raftctl.statemachine.access.UserChange.Kind;
+import io.raftctl.statemachine.access.UserTable;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/// The methods for users, roles and logins.
+public record AuthMethods(UserService users, StoreService store, EtcdLink link, EtcdIds ids) {
+  /// The permission that etcd shows for the role root.
+  private static final KeyGrant ALL_KEYS = new KeyGrant(KeyGrant.Kind.READ_WRITE, "", "00");
+
+  public List<RpcMethod<?, ?>> all() {
+    return List.of(
+        RpcMethod.blocking(AuthGrpc.getAuthenticateMethod(), null, this::authenticate),
+        change(
+            AuthGrpc.getAuthEnableMethod(),
+            _ -> new UserChange(Kind.AUTH_ENABLE, "", UserService.newLoginKey())),
+        change(AuthGrpc.getAuthDisableMethod(), _ -> new UserChange(Kind.AUTH_DISABLE, "", "")),
+        change(AuthGrpc.getUserAddMethod(), this::withHash, AuthMethods::addUser),
+        change(
+            AuthGrpc.getUserChangePasswordMethod(),
+            this::withHash,
+            it -> new UserChange(Kind.USER_PASSWD, it.getName(), hash(it.getHashedPassword()))),
+        change(
+            AuthGrpc.getUserDeleteMethod(),
+            it -> new UserChange(Kind.USER_DELETE, it.getName(), "")),
+        change(
+            AuthGrpc.getUserGrantRoleMethod(),
+            it -> new UserChange(Kind.USER_GRANT_ROLE, it.getUser(), it.getRole())),
+        change(
+            AuthGrpc.getUserRevokeRoleMethod(),
+            it -> new UserChange(Kind.USER_REVOKE_ROLE, it.getName(), it.getRole())),
+        change(AuthGrpc.getRoleAddMethod(), it -> new UserChange(Kind.ROLE_ADD, it.getName(), "")),
+        change(
+            AuthGrpc.getRoleDeleteMethod(),
+            it -> new UserChange(Kind.ROLE_DELETE, it.getRole(), "")),
+        change(AuthGrpc.getRoleGrantPermissionMethod(), AuthMethods::grant),
+        change(AuthGrpc.getRoleRevokePermissionMethod(), AuthMethods::revoke),
+        read(
+            AuthGrpc.getAuthStatusMethod(),
+            (_, _, table) -> !table.isEnabled(),
+            (_, table) ->
+                AuthStatusResponse.newBuilder()
+                    .setEnabled(table.isEnabled())
+                    .setAuthRevision(table.revision())
+                    .build()),
+        read(
+            AuthGrpc.getUserListMethod(),
+            (_, _, _) -> false,
+            (_, table) ->
+                AuthUserListResponse.newBuilder().addAllUsers(table.users().keySet()).build()),
+        read(
+            AuthGrpc.getRoleListMethod(),
+            (_, _, _) -> false,
+            (_, table) ->
+                AuthRoleListResponse.newBuilder().addAllRoles(table.roles().keySet()).build()),
+        read(
+            AuthGrpc.getUserGetMethod(),
+            (request, user, table) -> table.isEnabled() && request.getName().equals(user),
+            AuthMethods::user),
+        read(
+            AuthGrpc.getRoleGetMethod(),
+            (request, user, table) ->
+                table.users().get(user) instanceof UserTable.User known
+                    && known.roles().contains(request.getRole()),
+            AuthMethods::role));
+  }
+
+  private AuthenticateResponse authenticate(Caller caller, AuthenticateRequest request)
+      throws InterruptedException {
+    String token = users.logIn(caller, request.getName(), request.getPassword());
+    return withHeader(AuthenticateResponse.newBuilder().setToken(token).build());
+  }
+
+  private static UserChange addUser(AuthUserAddRequest request) {
+    return new UserChange(
+        Kind.USER_ADD,
+        request.getName(),
+        request.getOptions().getNoPassword()
+            ? UserTable.User.NO_PASSWORD
+            : hash(request.getHashedPassword()));
+  }
+
+  /// @param encoded a hash in Base64; empty for a password that never matches, as in etcd
+  private static String hash(String encoded) {
+    String hash = new String(Base64.getDecoder().decode(encoded), ISO_8859_1);
+    if (!hash.isEmpty() && !Passwords.isHash(hash)) {
+      throw new IllegalArgumentException("hashedPassword must be a hash of bcrypt in Base64");
+    }
+    return hash;
+  }
+
+  /// Replaces the password of a request by its hash, so that the password stays on this node.
+  @SuppressWarnings("unchecked") // A builder creates messages of the same type.
+  private <Q extends Message> CompletableFuture<Q> withHash(Q request) {
+    var plain = request.getDescriptorForType().findFieldByName("password");
+    var hashed = request.getDescriptorForType().findFieldByName("hashedPassword");
+    String password = (String) request.getField(plain);
+    if (password.isEmpty()) {
+      return completedFuture(request);
+    }
+    return users
+        .hash(password)
+        .thenApply(hash -> Base64.getEncoder().encodeToString(hash.getBytes(ISO_8859_1)))
+        .thenApply(
+            hash -> (Q) request.toBuilder().clearField(plain).setField(hashed, hash).build());
+  }
+
+  private static UserChange grant(AuthRoleGrantPermissionRequest request) {
+    if (!request.hasPerm()) {
+      throw EtcdError.PERMISSION_NOT_GIVEN.toException();
+    }
+    KeyGrant keys = AuthRecords.grant(request.getPerm());
+    return new UserChange(Kind.ROLE_GRANT_PERMISSION, request.getName(), "", keys);
+  }
+
+  private static UserChange revoke(AuthRoleRevokePermissionRequest request) {
+    KeyGrant keys =
+        KeyGrant.of(
+            KeyGrant.Kind.READ,
+            request.getKey().toByteArray(),
+            request.getRangeEnd().toByteArray());
+    return new UserChange(Kind.ROLE_REVOKE_PERMISSION, request.getRole(), "", keys);
+  }
+
+  private static AuthUserGetResponse user(AuthUserGetRequest request, UserTable table) {
+    UserTable.User user = table.users().get(request.getName());
+    if (user == null) {
+      throw Refusal.USER_NOT_FOUND.exception();
+    }
+    return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
+  }
+
+  private static AuthRoleGetResponse role(AuthRoleGetRequest request, UserTable table) {
+    List<KeyGrant> grants = table.roles().get(request.getRole());
+    if (grants == null) {
+      throw Refusal.ROLE_NOT_FOUND.exception();
+    }
+    List<KeyGrant> shown = request.getRole().equals(UserTable.ROOT) ? List.of(ALL_KEYS) : grants;
+    return AuthRoleGetResponse.newBuilder()
+        .addAllPerm(shown.stream().map(AuthRecords::permission).toList())
+        .build();
+  }
+
+  /// Whether a client other than root gets the answer to a request.
+  private interface Exemption<Q> {
+    boolean applies(Q request, String user, UserTable table);
+  }
+
+  private <Q, A extends Message> RpcMethod<Q, A> read(
+      MethodDescriptor<Q, A> method, Exemption<Q> exemption, BiFunction<Q, UserTable, A> answer) {
+    return RpcMethod.blocking(
+        method,
+        READ,
+        (caller, request) -> {
+          UserTable table = Blocking.await(users.current(caller));
+          if (!exemption.applies(
+              request, Objects.toString(caller.permissions().user(), ""), table)) {
+            UserService.requireRoot(caller);
+          }
+          return withHeader(answer.apply(request, table));
+        });
+  }
+
+  private <Q, A extends Message> RpcMethod<Q, A> change(
+      MethodDescriptor<Q, A> method, Function<Q, UserChange> decode) {
+    return change(method, CompletableFuture::completedFuture, decode);
+  }
+
+  /// @param prepare makes the request that is decoded, and that travels to the leader
+  private <Q, A extends Message> RpcMethod<Q, A> change(
+      MethodDescriptor<Q, A> method,
+      Function<Q, CompletableFuture<Q>> prepare,
+      Function<Q, UserChange> decode) {
+    A empty =
+        Objects.requireNonNull(
+            ((PrototypeMarshaller<A>) method.getResponseMarshaller()).getMessagePrototype());
+    return RpcMethod.<Q, A>unary(
+        method,
+        READ,
+        (caller, sent) -> {
+          UserService.requireRoot(caller);
+          return prepare
+              .apply(sent)
+              .thenCompose(
+                  request -> {
+                    UserChange change = RequestException.parse(() -> decode.apply(request));
+                    return users.change(
+                        caller, change, () -> empty, to -> link.send(to, method, request));
+                  })
+              .thenApply(this::withHeader);
+        });
+  }
+
+  private <A extends Message> A withHeader(A reply) {
+    return ids.withHeader(reply, store.localKeys().revision());
+  }
+}

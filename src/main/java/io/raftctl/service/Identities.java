@@ -1,0 +1,150 @@
+package io.raftctl.service;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.node.Node;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientRole;
+import io.raftctl.security.Tokens;
+import io.raftctl.statemachine.access.AccessToken;
+import io.raftctl.statemachine.access.KeyGrant;
+import io.raftctl.statemachine.access.UserTable;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.KeySet;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Finds the [Permissions] of a certificate, an access token or a user, as this node knows them
+/// now. Any thread may call. The methods throw a [RequestException] if the identity is not valid.
+public final class Identities {
+  private final Node node;
+  private final InstantSource clock;
+  private final Logins logins;
+
+  /// The permissions of the users at one revision of their table.
+  private record Known(long revision, Map<String, Permissions> byUser) {}
+
+  private volatile Known known = new Known(0, Map.of());
+
+  /// @param loginLifetime as in [Logins]
+  public Identities(Node node, Duration loginLifetime, InstantSource clock) {
+    this.node = node;
+    this.clock = clock;
+    this.logins = new Logins(loginLifetime, clock);
+  }
+
+  public Logins logins() {
+    return logins;
+  }
+
+  UserTable users() {
+    return node.access().users();
+  }
+
+  /// The permissions of a certificate while Auth is off.
+  public static Permissions ofCertificate(CertifiedName certificate) {
+    Set<ClientRole> roles = certificate.roles();
+    return Permissions.ofAllKeys(
+        certificate.toString(), roles.isEmpty() ? Permissions.ALL.roles() : roles, "");
+  }
+
+  Permissions ofToken(String token, boolean isPrivate) {
+    if (!isPrivate) {
+      throw new RequestException(
+          ErrorCode.DENIED,
+          "a token was sent in plain text, so others may know it",
+          "revoke it with 'raftctl token revoke', and use TLS");
+    }
+    boolean knowsAll = node.hasCaughtUp(); // Asked first, because the token may arrive meanwhile.
+    AccessToken found = node.access().ofHash(Tokens.hash(token));
+    if (found == null && !knowsAll) {
+      throw RequestException.mayLackTokens();
+    }
+    if (found == null || found.hasExpired(clock.millis())) {
+      throw new RequestException(
+          ErrorCode.DENIED,
+          found == null
+              ? "the token is unknown or revoked"
+              : "the token has expired at " + Instant.ofEpochMilli(found.endMillis()),
+          "'raftctl token create' makes a new one");
+    }
+    return permissions(found);
+  }
+
+  private static Permissions permissions(AccessToken token) {
+    Set<ClientRole> roles = EnumSet.allOf(ClientRole.class);
+    roles.removeIf(role -> !token.roles().contains(role.text()));
+    if (roles.isEmpty()) {
+      roles.add(ClientRole.READ); // Its roles are those of a later release.
+    }
+    String name = token.name().isEmpty() ? "" : " (" + token.name() + ")";
+    return Permissions.ofAllKeys("token " + token.id() + name, roles, null).within(token.prefix());
+  }
+
+  /// @param isNew as in [Logins#userOf]
+  Permissions ofLogin(String token, boolean isNew) {
+    boolean knowsAll = node.hasCaughtUp();
+    UserTable users = users();
+    String user = logins.userOf(users, token, isNew);
+    if (user != null) {
+      return ofUser(user);
+    }
+    if (Logins.areEqual(users.nodeToken(), token)) {
+      return Permissions.NODE;
+    }
+    throw knowsAll ? Refusal.INVALID_LOGIN.exception() : RequestException.mayLackTokens();
+  }
+
+  Permissions ofUser(String name) {
+    UserTable table = users();
+    UserTable.User user = table.users().get(name);
+    if (name.isEmpty()) {
+      throw Refusal.withoutUser();
+    }
+    if (user == null) {
+      throw Refusal.PERMISSION_DENIED.explainedAs(
+          ErrorCode.DENIED,
+          "Auth is on, and there is no user '%s'".formatted(RequestException.oneLine(name)),
+          "add it with 'etcdctl user add', or give --user");
+    }
+    Known now = known;
+    if (now.revision != table.revision()) {
+      now = new Known(table.revision(), new ConcurrentHashMap<>());
+      known = now;
+    }
+    return now.byUser.computeIfAbsent(name, _ -> permissions(name, user.roles(), table));
+  }
+
+  private static Permissions permissions(String name, List<String> roles, UserTable table) {
+    String holder = "user " + RequestException.oneLine(name);
+    if (roles.contains(UserTable.ROOT)) {
+      return Permissions.ofAllKeys(holder, Permissions.ALL.roles(), name);
+    }
+    List<KeyGrant> grants =
+        roles.stream()
+            .flatMap(role -> table.roles().getOrDefault(role, List.of()).stream())
+            .toList();
+    return new Permissions(
+        holder,
+        Set.of(ClientRole.READ, ClientRole.WRITE),
+        keysWithout(KeyGrant.Kind.WRITE, grants),
+        keysWithout(KeyGrant.Kind.READ, grants),
+        "",
+        name);
+  }
+
+  private static KeySet keysWithout(KeyGrant.Kind other, List<KeyGrant> grants) {
+    return KeySet.of(
+        grants.stream()
+            .filter(grant -> grant.kind() != other)
+            .map(
+                grant -> new KeyRange(Bytes.wrap(grant.startBytes()), Bytes.wrap(grant.endBytes())))
+            .toList());
+  }
+}

@@ -1,0 +1,166 @@
+package io.raftctl.service.admin;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.security.ClientRole;
+import io.raftctl.security.Tokens;
+import io.raftctl.service.AccessControl;
+import io.raftctl.service.Background;
+import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
+import io.raftctl.service.CommandService;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.Logins;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.statemachine.access.UserChange;
+import io.raftctl.statemachine.access.UserRefusal;
+import io.raftctl.statemachine.access.UserTable;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Serves the users and roles of etcd's Auth, on any node. Any thread may call.
+public final class UserService {
+  /// A change waits so long for the other nodes, because the next request of its client may go to
+  /// any of them.
+  private static final Duration SPREAD_MAX = Duration.ofSeconds(1);
+
+  private static final Duration KEY_INTERVAL = Duration.ofMillis(200);
+
+  private final Node node;
+  private final CommandService commands;
+  private final AdminService admin;
+  private final LeaderForwarder leader;
+  private final Logins logins;
+  private final Consumer<String> log;
+  private final PasswordChecks passwords = new PasswordChecks();
+
+  /// @param log takes a line for each change that a client requests
+  public UserService(
+      CommandService commands,
+      AdminService admin,
+      LeaderForwarder leader,
+      Logins logins,
+      Consumer<String> log) {
+    this.log = log;
+    this.node = commands.node();
+    this.commands = commands;
+    this.admin = admin;
+    this.leader = leader;
+    this.logins = logins;
+  }
+
+  /// Lets this node write the key of logins whenever it leads a restored cluster that lacks one.
+  public void start(Background background) {
+    background.every(
+        KEY_INTERVAL,
+        () -> {
+          UserTable users = node.access().users();
+          if (users.isEnabled() && users.loginKey().isEmpty() && node.status().leads()) {
+            UserChange key = new UserChange(UserChange.Kind.AUTH_KEY, "", newLoginKey());
+            commands.submit(Caller.NODE, key, _ -> {});
+          }
+        });
+  }
+
+  public static String newLoginKey() {
+    return Tokens.create();
+  }
+
+  /// The users with all acknowledged changes. A node without a leader gives its own, so that an
+  /// operator can log in to a cluster that has lost its quorum.
+  public CompletableFuture<UserTable> current(Caller caller) {
+    NodeStatus now = node.status();
+    if (now.leader() == null || now.members().staysLearner(now.id())) {
+      return CompletableFuture.completedFuture(node.access().users());
+    }
+    return leader.read(
+        caller,
+        (timeout, users, failed) ->
+            node.state(timeout, _ -> users.complete(node.access().users()), failed),
+        null);
+  }
+
+  /// Checks a password, and returns a token for its user.
+  public String logIn(Caller caller, String name, String password) throws InterruptedException {
+    UserTable users = Blocking.await(current(caller));
+    if (!users.isEnabled()) {
+      throw Refusal.AUTH_OFF.exception();
+    }
+    if (users.loginKey().isEmpty()) {
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE, "this node has no key for logins yet", "try again");
+    }
+    UserTable.User user = users.users().get(name);
+    String hash = user == null ? UserTable.User.NO_PASSWORD : user.hash();
+    CompletableFuture<Boolean> check = passwords.matches(hash, password);
+    try {
+      if (!Blocking.await(check)) {
+        throw Refusal.WRONG_PASSWORD.exception();
+      }
+    } finally {
+      check.cancel(false);
+    }
+    return logins.issue(users, name, hash);
+  }
+
+  public CompletableFuture<String> hash(String password) {
+    return passwords.hash(password);
+  }
+
+  /// A new user may get every permission, so only a client that has them all may make one.
+  public static void requireRoot(Caller caller) {
+    for (ClientRole role : ClientRole.values()) {
+      AccessControl.requireRole(caller.permissions(), role);
+    }
+  }
+
+  /// Makes a change on the leader.
+  ///
+  /// @param reply makes the reply if this node leads
+  public <A> CompletableFuture<A> change(
+      Caller caller, UserChange change, Supplier<A> reply, LeaderForwarder.Remote<A> remote) {
+    if (caller.entrance() != Entrance.PASSED_ON) {
+      log.accept(
+          caller.permissions().holder()
+              + " requests "
+              + change.description().replaceAll("\\p{Cntrl}", "?"));
+    }
+    return leader.write(
+        caller.withWriteId(null),
+        (timeout, result, failed) -> {
+          NodeStatus now = node.status();
+          if (now.leads() && now.members().formats() < FormatVersion.RELEASE_0_3) {
+            failed.accept(now.lacksFormats());
+            return;
+          }
+          commands.submit(
+              caller.withTimeout(timeout),
+              change,
+              answer -> {
+                if (answer instanceof Answer.Done done) {
+                  Thread.startVirtualThread(() -> finish(done, reply, result));
+                } else {
+                  failed.accept(answer);
+                }
+              });
+        },
+        remote);
+  }
+
+  private <A> void finish(Answer.Done done, Supplier<A> reply, CompletableFuture<A> result) {
+    if (done.reply().ok()) {
+      var _ = admin.awaitApplied(done.id().index(), System.nanoTime() + SPREAD_MAX.toNanos());
+      result.complete(reply.get());
+    } else {
+      result.completeExceptionally(
+          Refusal.of(UserRefusal.valueOf(done.reply().text())).exception());
+    }
+  }
+}

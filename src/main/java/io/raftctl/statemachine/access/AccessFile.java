@@ -1,0 +1,58 @@
+package io.raftctl.statemachine.access;
+
+import io.raftctl.api.FileReplacement;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+import org.pcollections.TreePMap;
+
+/// The copy of the [AccessTable] in a data directory, in [AccessFormat] with a CRC-32C (8 bytes).
+///
+/// A node that starts applies its log only once it has a leader. Until then it would not know that
+/// Auth is on, so it admits clients by this copy.
+///
+/// @param directory the data directory
+public record AccessFile(Path directory) {
+  /// Takes the place of a damaged copy: Auth is on, and there is no user.
+  private static final AccessTable CLOSED =
+      new AccessTable(
+          Long.MAX_VALUE,
+          TreePMap.empty(),
+          new UserTable(true, Long.MAX_VALUE, "", TreePMap.empty(), TreePMap.empty()));
+
+  private Path file() {
+    return directory.resolve("access");
+  }
+
+  /// The empty table if there is no copy.
+  public AccessTable read() {
+    if (!Files.exists(file())) {
+      return AccessTable.EMPTY;
+    }
+    try {
+      CRC32C checksum = new CRC32C();
+      var bytes = new ByteArrayInputStream(Files.readAllBytes(file()));
+      DataInputStream in = new DataInputStream(new CheckedInputStream(bytes, checksum));
+      AccessTable table = AccessFormat.read(in);
+      return checksum.getValue() == in.readLong() ? table : CLOSED;
+    } catch (IOException damaged) {
+      return CLOSED;
+    }
+  }
+
+  public void write(AccessTable table) throws IOException {
+    try (FileReplacement replacement = FileReplacement.of(file())) {
+      CRC32C checksum = new CRC32C();
+      var out = new DataOutputStream(new CheckedOutputStream(replacement.content(), checksum));
+      AccessFormat.write(table, out);
+      out.writeLong(checksum.getValue());
+      replacement.finishDurably();
+    }
+  }
+}

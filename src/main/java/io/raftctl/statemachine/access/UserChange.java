@@ -1,0 +1,59 @@
+package io.raftctl.statemachine.access;
+
+import java.util.Locale;
+
+/// A change of the [UserTable]. It is written only after all members understand
+/// [io.raftctl.raft.members.FormatVersion#RELEASE_0_3].
+///
+/// @param name the user or the role that changes
+/// @param value the role of a user, the hash of a password, or the key of logins
+/// @param keys the permission of a role
+public record UserChange(Kind kind, String name, String value, KeyGrant keys)
+    implements AccessChange {
+  /// The limit for a name and for a hash.
+  public static final int CHARS_MAX = 256;
+
+  private static final KeyGrant NO_KEYS = new KeyGrant(KeyGrant.Kind.READ, "", "");
+
+  /// The log stores the position in this list, so new kinds come last.
+  public enum Kind {
+    AUTH_ENABLE,
+    AUTH_DISABLE,
+    /// Sets the key of logins in a restored cluster, which has none.
+    AUTH_KEY,
+    USER_ADD,
+    USER_DELETE,
+    USER_PASSWD,
+    USER_GRANT_ROLE,
+    USER_REVOKE_ROLE,
+    ROLE_ADD,
+    ROLE_DELETE,
+    ROLE_GRANT_PERMISSION,
+    ROLE_REVOKE_PERMISSION
+  }
+
+  /// @throws IllegalArgumentException if a text is too long
+  public UserChange {
+    int length = Math.max(name.length(), value.length());
+    if (length > CHARS_MAX) {
+      throw new IllegalArgumentException(
+          "a name or a hash can have at most %d characters, not %d".formatted(CHARS_MAX, length));
+    }
+  }
+
+  public UserChange(Kind kind, String name, String value) {
+    this(kind, name, value, NO_KEYS);
+  }
+
+  /// The change in the words of `etcdctl`, without a secret.
+  public String description() {
+    String words = kind.name().toLowerCase(Locale.ROOT).replaceFirst("_", " ").replace('_', '-');
+    boolean namesRole = kind == Kind.USER_GRANT_ROLE || kind == Kind.USER_REVOKE_ROLE;
+    return (words + " " + name + (namesRole ? " " + value : "")).strip();
+  }
+
+  @Override
+  public String toString() {
+    return description();
+  }
+}

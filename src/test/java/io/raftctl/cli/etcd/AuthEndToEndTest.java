@@ -1,0 +1,193 @@
+package io.raftctl.cli.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.security.Tokens;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.EtcdMembers;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NodeProcesses;
+import io.raftctl.testing.ProcessRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Walks `docs/operate/users.md` with three members and the `etcdctl` of release 3.5.
+@EndToEnd
+@LongRun
+class AuthEndToEndTest {
+  private static final String ROOT = "--user root:secret ";
+  private static final String ANN = "--user ann:open ";
+
+  @TempDir private Path folder;
+  private EtcdMembers members;
+
+  @BeforeEach
+  void prepare() throws Exception {
+    members = new EtcdMembers(folder, "http");
+    Files.writeString(folder.resolve("root"), "secret\n");
+    Files.writeString(folder.resolve("ann"), "\uFEFFopen\r\n");
+  }
+
+  @AfterEach
+  void stop() {
+    members.close();
+    Tokens.useInProcess(null);
+  }
+
+  private void enable() throws Exception {
+    members.start(1, 2, 3);
+    members.ctl("user add root:secret");
+    members.ctl("user add ann:open");
+    members.ctl("user add host --no-password");
+    members.ctl("role add app");
+    members.ctl("role grant-permission app readwrite app/ --prefix");
+    members.ctl("user grant-role ann app");
+    members.ctl("put other 1");
+    members.ctl("auth enable");
+    members.ctl(ANN + "put app/a 1");
+  }
+
+  private ProcessRun own(String arguments) throws Exception {
+    List<String> nodes = List.of(members.client(1), members.client(2), members.client(3));
+    return new NodeProcesses(folder, nodes).run(arguments.split(" "));
+  }
+
+  private String status(String address, String path, String options) throws Exception {
+    String script =
+        "curl -s -o /dev/null -w %%{http_code} %s http://%s%s".formatted(options, address, path);
+    return ProcessRun.Order.of(folder, "sh", "-c", script).run().out();
+  }
+
+  private void assertRulesHold() throws Exception {
+    for (int member = 1; member <= 3; member++) {
+      String node = members.client(member);
+      assertThat(members.ctl(node, ANN + "put app/b 2")).isEqualTo("OK\n");
+      assertThat(members.ctl(node, ANN + "get app/a")).isEqualTo("app/a\n1\n");
+      assertThat(members.tryCtl(node, ANN + "get other").err()).contains("permission denied");
+      assertThat(members.tryCtl(node, "put app/a 3").err()).contains("user name is empty");
+    }
+    assertThat(members.ctl(ROOT + "user list")).isEqualTo("ann\nhost\nroot\n");
+    assertThat(members.ctl(ANN + "role get app")).contains("[app/, app0)");
+  }
+
+  @Test
+  void usersMoveFromEtcdAndBack() throws Exception {
+    members.program = EtcdMembers.etcd();
+    enable();
+    members.ctl(members.client(1), ROOT + "snapshot save in.db");
+    assertThat(own("snapshot verify in.db").out()).contains("Auth on");
+
+    members.moveTo(EtcdMembers.RAFTCTL, "in.db");
+    assertRulesHold();
+    members.ctl(members.client(2), ROOT + "snapshot save out.db");
+    own("snapshot save same.db --format etcd --user root --password-file root").assertExit(0);
+    assertThat(folder.resolve("same.db")).hasSameBinaryContentAs(folder.resolve("out.db"));
+
+    members.moveTo(EtcdMembers.etcd(), "out.db");
+    assertRulesHold();
+  }
+
+  @Test
+  void commandsOfRaftctlTakeAUser() throws Exception {
+    enable();
+    String ann = " --user ann --password-file ann";
+    String root = " --user root --password-file root";
+
+    own("put app/c 3" + ann).assertExit(0);
+    assertThat(own("get app/c" + ann)).isEqualTo(new ProcessRun(0, "3\n", ""));
+    assertThat(own("status" + ann).out()).contains("leader m").doesNotContain(" no\n");
+    for (String refused :
+        List.of(
+            "get app/c",
+            "get other" + ann,
+            "log" + ann,
+            "token ls" + ann,
+            "get app/c --user ann --password-file root")) {
+      ProcessRun run = own(refused);
+      assertThat(run.exit()).as("%s: %s", refused, run.err()).isEqualTo(5);
+      assertThat(run.err()).hasLineCount(1);
+    }
+    own("get app/c --user ann:open").assertExit(2);
+    assertThat(own("log" + root).out()).contains("user grant-role ann app").doesNotContain("$2a$");
+    assertThat(members.log(1) + members.log(2) + members.log(3))
+        .contains("requests auth enable")
+        .doesNotContain("secret");
+
+    String token = own("token create --role metrics" + root).out().strip();
+    String header = "-H 'Authorization: Bearer " + token + "'";
+    assertThat(status(members.client(1), "/metrics", header)).isEqualTo("200");
+    assertThat(status(members.client(1), "/kv/other", header)).isEqualTo("403");
+    assertThat(status(members.client(1), "/v1/log", header)).isEqualTo("403");
+
+    Files.writeString(
+        folder.resolve("brief"), own("token create --role read --expires 2s" + root).out());
+    assertThat(own("token ls" + root).out()).containsPattern("read +- +20[0-9-]+T");
+    Await.until(
+        "the token expires",
+        () -> own("get other --token-file brief").err().contains("has expired"));
+  }
+
+  /// The entry that enables Auth is in the log, which a node without a leader does not apply.
+  @Test
+  void nodeWithoutAQuorumAdmitsOnlyUsersAfterItsStart() throws Exception {
+    enable();
+    Await.until(
+        "the node has copied its users",
+        () -> members.tryCtl(members.client(1), ANN + "get app/a").exit() == 0);
+    members.close();
+    members.launch(1);
+    Await.until("it is live", () -> status(members.client(1), "/livez", "").equals("200"));
+
+    for (String path : List.of("/v1/status", "/v1/log", "/v1/snapshot", "/kv/other", "/metrics")) {
+      assertThat(status(members.client(1), path, "")).as(path).isEqualTo("403");
+    }
+    assertThat(status(members.peer(1), "/kv/other", "")).isEqualTo("403");
+    assertThat(status(members.metrics(1), "/metrics", "")).isEqualTo("200");
+    assertThat(members.ctl(members.client(1), ROOT + "endpoint status")).contains("no leader");
+  }
+
+  @Test
+  void memberJoinsAndABackupKeepsTheUsersButNoLogin() throws Exception {
+    enable();
+    Await.until(
+        "the member is added",
+        () ->
+            members
+                    .tryCtl(
+                        members.endpoints(),
+                        ROOT + "member add m4 --peer-urls=http://" + members.peer(4))
+                    .exit()
+                == 0);
+    members.start(4);
+    assertThat(members.ctl(members.client(4), ANN + "put app/d 4")).isEqualTo("OK\n");
+
+    String login =
+        "curl -s -d '{\"name\":\"ann\",\"password\":\"open\"}' http://%s/v3/auth/authenticate"
+            .formatted(members.client(1));
+    String token =
+        ProcessRun.Order.of(folder, "sh", "-c", login)
+            .run()
+            .out()
+            .replaceAll(".*\"token\":\"|\"}", "");
+    String header = "-H 'Authorization: " + token + "'";
+    assertThat(status(members.client(4), "/kv/app/d", header)).isEqualTo("200");
+    own("snapshot save backup --user root --password-file root").assertExit(0);
+
+    members.close();
+    members.data = "restored";
+    for (int member = 1; member <= 3; member++) {
+      own("snapshot restore backup --cluster new --id m%d --data-dir restored%1$d"
+              .formatted(member))
+          .assertExit(0);
+    }
+    members.start(1, 2, 3);
+    assertRulesHold();
+    assertThat(status(members.client(1), "/kv/app/d", header)).isEqualTo("403");
+  }
+}
