@@ -1,5 +1,10 @@
 package io.raftctl.node;
 
+import io.raftctl.api.Latencies;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -18,15 +23,36 @@ public final class NodeCounters {
   /// Messages and requests that were refused because the inbox was full.
   public final LongAdder inboxFull = new LongAdder();
 
-  /// Syncs of the log, and their time.
-  public final LongAdder syncs = new LongAdder();
+  /// Commands that were refused for the moment, or whose outcome is unknown.
+  public final LongAdder failedProposals = new LongAdder();
 
-  public final LongAdder syncNanos = new LongAdder();
+  public final LongAdder leaderChanges = new LongAdder();
+
+  /// The times of the syncs of the log, and of the turns of the loop.
+  public final Latencies syncs = new Latencies();
+
+  public final Latencies turns = new Latencies();
   public final AtomicLong syncNanosMax = new AtomicLong();
 
+  /// The number of entries that each follower lacked a moment ago; empty if this node does not
+  /// lead.
+  public volatile Map<NodeId, Long> lags = Map.of();
+
   void synced(long nanos) {
-    syncs.increment();
-    syncNanos.add(nanos);
+    syncs.add(nanos);
     syncNanosMax.accumulateAndGet(nanos, Math::max);
+  }
+
+  Answer proposalEnded(Answer answer) {
+    if (answer instanceof Answer.Unavailable || answer instanceof Answer.Indeterminate) {
+      failedProposals.increment();
+    }
+    return answer;
+  }
+
+  void sampleLags(Raft raft) {
+    Map<NodeId, Long> next = new TreeMap<>(raft.matchIndexes());
+    next.replaceAll((_, match) -> raft.last().index() - match);
+    lags = next;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.NodeLog;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.members.Configuration;
 import java.time.Duration;
@@ -23,8 +24,8 @@ public interface NodeListener {
   /// The loop has taken a turn.
   default void turned() {}
 
-  /// One line for the operator, such as a change of role, term or leader, or a damaged file.
-  void changed(String line);
+  /// Takes lines for the operator, such as a change of role, term or leader, or a damaged file.
+  NodeLog log();
 
   /// The members by the last configuration in the node's log: called at the start and after each
   /// change.

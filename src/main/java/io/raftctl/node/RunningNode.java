@@ -64,6 +64,8 @@ public final class RunningNode implements Node {
 
   private static final long COMMITTED_BYTES_MAX = 1 << 20;
 
+  private static final long LAG_INTERVAL_NANOS = 200_000_000;
+
   private final Inbox inbox;
   private final PendingRequests pending = new PendingRequests();
   private final CatchUp catchUp;
@@ -111,7 +113,7 @@ public final class RunningNode implements Node {
     this.clock = clock;
     this.hasLeases = config.features().checkQuorum();
     this.leaseClock = new LeaseClock(clock, tickNanos);
-    this.distances = new PeerDistances(config, tick, listener::changed);
+    this.distances = new PeerDistances(config, tick, listener.log());
     this.transport = transport;
     this.sessions = new SessionMachine(machine, new SessionTable(SessionLimits.DEFAULT));
     RaftConfig.Restored restored = config.restored();
@@ -154,7 +156,7 @@ public final class RunningNode implements Node {
             storage,
             sessions,
             new Snapshots.Environment(
-                guarded(saving), guarded(moving), transport, inbox::put, listener::changed));
+                guarded(saving), guarded(moving), transport, inbox::put, listener.log()));
     this.loop =
         new NodeLoop(
             raft,
@@ -209,7 +211,7 @@ public final class RunningNode implements Node {
       node.notices.noticeAwaitedTerms(node.status.awaitedTerms());
     }
     for (String file : storage.skippedDamaged()) {
-      listener.changed(file + " is damaged and was renamed");
+      listener.log().warn(file + " is damaged and was renamed");
     }
     listener.membersChanged(node.status.members());
     listener.begins(config.incarnation());
@@ -243,7 +245,9 @@ public final class RunningNode implements Node {
       done.accept(new Answer.Denied(reason, "send it as a read, which needs no entry in the log"));
       return;
     }
-    Input.Propose proposal = pending.propose(command, ticks(timeout), done);
+    Input.Propose proposal =
+        pending.propose(
+            command, ticks(timeout), answer -> done.accept(counters.proposalEnded(answer)));
     enter(proposal.ticket(), proposal);
   }
 
@@ -431,6 +435,7 @@ public final class RunningNode implements Node {
     private @Nullable Ticks ticks;
 
     private boolean hasMore;
+    private long sampledNanos = System.nanoTime();
 
     /// A turn may have to wait for a slow disk, and the node must answer clients meanwhile.
     @Override
@@ -461,7 +466,13 @@ public final class RunningNode implements Node {
 
     private void turn() {
       listener.arrived(arrived);
+      long begunNanos = System.nanoTime();
       hasMore = loop.turn(inputs);
+      counters.turns.add(System.nanoTime() - begunNanos);
+      if (begunNanos - sampledNanos > LAG_INTERVAL_NANOS) {
+        sampledNanos = begunNanos;
+        counters.sampleLags(loop.raft());
+      }
       listener.turned();
       inputs.clear();
       arrived.clear();

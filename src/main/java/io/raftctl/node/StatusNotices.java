@@ -28,20 +28,20 @@ final class StatusNotices {
     }
     noticeDamage(now.id(), before.damage(), now.damage());
     if (before.damage().front() && !now.damage().front()) {
-      listener.changed("received a snapshot from a peer in place of the lost one");
+      listener.log().accept("received a snapshot from a peer in place of the lost one");
     }
     if (before.diskFull() != now.diskFull()) {
-      listener.changed(
-          now.diskFull()
-              ? "the disk is full: this node takes no commands until there is space"
-              : "the disk has space again");
+      noticeRoom(
+          now.diskFull(),
+          "the disk is full: this node takes no commands until there is space",
+          "the disk has space again");
     }
     if (before.memoryFull() != now.memoryFull()) {
-      listener.changed(
-          now.memoryFull()
-              ? "memory is full or at its quota: this node takes at most commands that free some,"
-                  + " such as deletions"
-              : "memory is no longer full or at its quota");
+      noticeRoom(
+          now.memoryFull(),
+          "memory is full or at its quota: this node takes at most commands that free some, such as"
+              + " deletions",
+          "memory is no longer full or at its quota");
     }
     if (!Objects.equals(before.awaitedTerms(), now.awaitedTerms())) {
       noticeAwaitedTerms(now.awaitedTerms());
@@ -49,6 +49,9 @@ final class StatusNotices {
     boolean sameLeader = Objects.equals(before.leader(), now.leader());
     if (before.role().equals(now.role()) && before.term() == now.term() && sameLeader) {
       return;
+    }
+    if (now.leader() != null && (!sameLeader || before.term() != now.term())) {
+      counters.leaderChanges.increment();
     }
     if (now.role() == Role.CANDIDATE) {
       counters.elections.increment();
@@ -59,27 +62,39 @@ final class StatusNotices {
       return;
     }
     NodeId leader = now.leader();
-    listener.changed(
-        "term "
-            + now.term()
-            + ": "
-            + now.role()
-            + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
+    listener
+        .log()
+        .accept(
+            "term "
+                + now.term()
+                + ": "
+                + now.role()
+                + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
+  }
+
+  private void noticeRoom(boolean isFull, String full, String free) {
+    if (isFull) {
+      listener.log().warn(full);
+    } else {
+      listener.log().accept(free);
+    }
   }
 
   void noticeDamage(NodeId id, Damage before, Damage now) {
     if (now.repaired() > before.repaired()) {
-      listener.changed(
-          "repaired entries: %d, with data from %s; still damaged: %d"
-              .formatted(
-                  now.repaired() - before.repaired(),
-                  id.equals(now.repairedFrom()) ? "memory" : "node " + now.repairedFrom(),
-                  now.entries()));
+      listener
+          .log()
+          .accept(
+              "repaired entries: %d, with data from %s; still damaged: %d"
+                  .formatted(
+                      now.repaired() - before.repaired(),
+                      id.equals(now.repairedFrom()) ? "memory" : "node " + now.repairedFrom(),
+                      now.entries()));
     }
     boolean same =
         Objects.equals(before.first(), now.first()) && before.prospect() == now.prospect();
     if (now.any() && !same) {
-      listener.changed(now.text());
+      listener.log().warn(now.text());
     }
   }
 
@@ -87,15 +102,21 @@ final class StatusNotices {
   ///   as the only member, which takes part again at once
   void noticeAwaitedTerms(@Nullable SortedSet<NodeId> awaited) {
     if (awaited == null) {
-      listener.changed(
-          "all members have reported their terms: this node takes part in votes and commits again");
+      listener
+          .log()
+          .accept(
+              "all members have reported their terms: this node takes part in votes and commits"
+                  + " again");
     } else if (awaited.isEmpty()) {
-      listener.changed("its term and vote are lost: it takes no part in votes and commits yet");
+      listener.log().warn("its term and vote are lost: it takes no part in votes and commits yet");
     } else {
-      listener.changed(
-          "its term and vote are lost: it takes no part in votes and commits until nodes "
-              + awaited
-              + " have reported their terms; start them, or remove those that are gone for good");
+      listener
+          .log()
+          .warn(
+              "its term and vote are lost: it takes no part in votes and commits until nodes "
+                  + awaited
+                  + " have reported their terms; start them, or remove those that are gone for"
+                  + " good");
     }
   }
 }

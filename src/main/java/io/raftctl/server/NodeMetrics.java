@@ -1,19 +1,17 @@
 package io.raftctl.server;
 
-import static java.util.Objects.requireNonNull;
-
-import io.prometheus.metrics.config.EscapingScheme;
-import io.prometheus.metrics.core.metrics.CounterWithCallback;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.space.HeapMemory;
+import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.RequestReports;
+import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.StoreService;
 import io.raftctl.transport.MessageCounts;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -23,8 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.DoubleSupplier;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,35 +41,52 @@ final class NodeMetrics {
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+([0-9]+) kB");
 
   private final ServedNode served;
+  private final NodeServices services;
+  private final EtcdSettings settings;
   private final MessageCounts traffic;
   private final NodeCertificates certificates;
   private final Budget budget;
-  private @Nullable PrometheusRegistry registry;
+  private final Connections connections;
+  private @Nullable MetricTable registered;
 
-  NodeMetrics(ServedNode served, NodeCertificates certificates, Budget budget) {
-    this.budget = budget;
+  NodeMetrics(
+      ServedNode served,
+      NodeServices services,
+      EtcdSettings settings,
+      NodeCertificates certificates,
+      Budget budget,
+      Connections connections) {
     this.served = served;
+    this.services = services;
+    this.settings = settings;
     this.traffic = served.traffic();
     this.certificates = certificates;
+    this.budget = budget;
+    this.connections = connections;
   }
 
   synchronized byte[] text() throws IOException {
-    if (registry == null) {
-      registry = new PrometheusRegistry();
-      registerNode();
-      registerTraffic();
-      registerBudget();
-      registerCertificates();
-      registerProcess();
+    if (registered == null) {
+      MetricTable table = new MetricTable();
+      registerNode(table);
+      registerRequests(table);
+      registerTraffic(table);
+      registerBudget(table);
+      registerCertificates(table);
+      registerProcess(table);
+      if (services.store() instanceof StoreService store) {
+        registerStore(table, store);
+        if (settings.isOfEtcdCommand()) {
+          new EtcdMetrics(served, store, settings, services.reports(), connections).register(table);
+        }
+      }
+      registered = table;
     }
-    ByteArrayOutputStream text = new ByteArrayOutputStream();
-    PrometheusTextFormatWriter.create()
-        .write(text, registry.scrape(), EscapingScheme.UNDERSCORE_ESCAPING);
-    return text.toByteArray();
+    return registered.text();
   }
 
-  private void registerNode() {
-    gauge(
+  private void registerNode(MetricTable table) {
+    table.gauge(
         "raftctl_role",
         "1 for the role of the node, 0 for the others",
         "role",
@@ -81,59 +94,119 @@ final class NodeMetrics {
           String role = status().role().text();
           ROLES.forEach(name -> sample.call(name.equals(role) ? 1 : 0, name));
         });
-    gauge("raftctl_term", "The current term", () -> status().term());
-    gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
-    gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
-    gauge("raftctl_last_index", "The last entry of the log", () -> status().lastIndex());
-    gauge("raftctl_first_index", "The first entry of the log", () -> status().firstIndex());
-    gauge(
+    table.gauge(
+        "raftctl_has_leader",
+        "1 if the node knows a leader",
+        () -> status().leader() == null ? 0 : 1);
+    table.counter("raftctl_leader_changes", "New leaders", () -> counters().leaderChanges.sum());
+    table.gauge(
+        "raftctl_follower_lag_entries",
+        "Entries that a follower lacks; only the leader has it",
+        "peer",
+        sample ->
+            counters().lags.forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
+    table.histogram(
+        "raftctl_log_sync_duration_seconds",
+        "Syncs of the log",
+        "",
+        sample -> sample.call(counters().syncs));
+    table.gauge("raftctl_term", "The current term", () -> status().term());
+    table.gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
+    table.gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
+    table.gauge("raftctl_last_index", "The last entry of the log", () -> status().lastIndex());
+    table.gauge("raftctl_first_index", "The first entry of the log", () -> status().firstIndex());
+    table.gauge(
         "raftctl_snapshot_index",
         "The last entry in the newest snapshot",
         () -> status().snapshotIndex());
-    gauge(
+    table.gauge(
         "raftctl_damaged_entries",
         "Damaged entries that are not repaired",
         () -> status().damage().entries());
-    counter(
+    table.counter(
         "raftctl_repaired_entries",
         "Damaged entries that were repaired",
         () -> status().damage().repaired());
-    registerRoom();
-    gauge(
+    registerRoom(table);
+    table.gauge(
         "raftctl_rejoining",
         "1 if the node has lost its term and vote, and takes no part in votes and commits",
         () -> status().awaitedTerms() == null ? 0 : 1);
-    gauge(
+    table.gauge(
         "raftctl_blocked",
         "1 if all links of the node are blocked",
         () -> served.faults().blocked() ? 1 : 0);
-    counter("raftctl_elections", "Elections started here", () -> counters().elections.sum());
-    counter(
+    table.counter("raftctl_elections", "Elections started here", () -> counters().elections.sum());
+    table.counter(
         "raftctl_proposals",
         "Commands from clients and from the node itself, such as those that end leases",
         () -> counters().proposals.sum());
-    counter("raftctl_reads", "Reads of any consistency", () -> counters().reads.sum());
-    counter(
+    table.counter("raftctl_reads", "Reads of any consistency", () -> counters().reads.sum());
+    table.counter(
         "raftctl_inbox_full",
         "Messages and requests refused because the queue was full",
         () -> counters().inboxFull.sum());
-    counter("raftctl_log_syncs", "Syncs of the log", () -> counters().syncs.sum());
-    counter(
+    table.counter("raftctl_log_syncs", "Syncs of the log", () -> counters().syncs.count());
+    table.counter(
         "raftctl_log_sync_seconds",
         "Time spent in syncs of the log",
-        () -> counters().syncNanos.sum() / 1e9);
-    gauge(
+        () -> counters().syncs.sumSeconds());
+    table.gauge(
         "raftctl_log_sync_seconds_max",
         "The longest sync of the log since the start",
         () -> counters().syncNanosMax.get() / 1e9);
   }
 
-  private void registerRoom() {
-    gauge(
+  private void registerRequests(MetricTable table) {
+    RequestReports requests = services.reports();
+    table.histogram(
+        "raftctl_request_duration_seconds",
+        "The time of requests that are no streams",
+        "kind",
+        sample ->
+            requests.kinds().stream()
+                .filter(kind -> !kind.isStream())
+                .forEach(kind -> sample.call(kind.times(), kind.name())));
+    table.counter(
+        "raftctl_requests",
+        "Requests that have ended, by their status of gRPC or HTTP",
+        "kind,status",
+        sample -> {
+          for (RequestReports.Kind kind : requests.kinds()) {
+            kind.ended()
+                .forEach((status, count) -> sample.call(count.doubleValue(), kind.name(), status));
+          }
+        });
+    table.gauge("raftctl_connections", "Open connections of all ports", connections::openCount);
+  }
+
+  private static void registerStore(MetricTable table, StoreService store) {
+    table.gauge("raftctl_keys", "Keys", () -> store.localKeys().size());
+    table.gauge("raftctl_leases", "Leases", () -> store.localKeys().leases().size());
+    table.gauge("raftctl_watches", "Watches at this node", store.watches()::count);
+    table.gauge(
+        "raftctl_store_bytes",
+        "The estimated size of keys and history",
+        () -> store.localKeys().bytes());
+    table.gauge(
+        "raftctl_history_bytes",
+        "The estimated size of the history",
+        () -> store.localKeys().historyBytes());
+  }
+
+  private void registerRoom(MetricTable table) {
+    HeapMemory heap = new HeapMemory();
+    double limit = (double) Runtime.getRuntime().maxMemory();
+    table.gauge("raftctl_memory_limit_bytes", "The largest heap", () -> limit);
+    table.gauge(
+        "raftctl_memory_used_bytes",
+        "The heap in use after collections; a leader refuses writes at two thirds of the limit",
+        () -> limit * heap.usedPermille() / 1000);
+    table.gauge(
         "raftctl_disk_full",
         "1 if the disk is full, and the node takes no commands",
         () -> status().diskFull() ? 1 : 0);
-    gauge(
+    table.gauge(
         "raftctl_memory_full",
         "1 if memory is full or at its quota, and the node takes at most commands that free memory",
         () -> status().memoryFull() ? 1 : 0);
@@ -147,10 +220,10 @@ final class NodeMetrics {
     return served.node().counters();
   }
 
-  private void registerTraffic() {
-    counter("raftctl_messages_sent", "Messages sent", traffic.sent::sum);
-    counter("raftctl_messages_received", "Messages received", traffic.received::sum);
-    counter(
+  private void registerTraffic(MetricTable table) {
+    table.counter("raftctl_messages_sent", "Messages sent", traffic.sent::sum);
+    table.counter("raftctl_messages_received", "Messages received", traffic.received::sum);
+    table.counter(
         "raftctl_messages_dropped",
         "Messages dropped because a link was blocked (fault), or because the peer was"
             + " unreachable or too slow (queue)",
@@ -159,7 +232,7 @@ final class NodeMetrics {
           sample.call(traffic.droppedByFault.doubleValue(), "fault");
           sample.call(traffic.droppedByQueue.doubleValue(), "queue");
         });
-    gauge(
+    table.gauge(
         "raftctl_peer_round_trip_seconds",
         "Round trip to a peer",
         "peer",
@@ -168,22 +241,24 @@ final class NodeMetrics {
                 .roundTrips
                 .shortest()
                 .forEach((peer, time) -> sample.call(time.toNanos() / 1e9, peer.value())));
-    counter("raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
+    table.counter(
+        "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
   }
 
-  private void registerBudget() {
-    shareGauge("raftctl_budget_limit_bytes", "The size of a share", budget::limit);
-    shareGauge("raftctl_budget_used_bytes", "The part of a share in use", budget::used);
-    shareGauge("raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
-    counter(
+  private void registerBudget(MetricTable table) {
+    shareGauge(table, "raftctl_budget_limit_bytes", "The size of a share", budget::limit);
+    shareGauge(table, "raftctl_budget_used_bytes", "The part of a share in use", budget::used);
+    shareGauge(table, "raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
+    table.counter(
         "raftctl_budget_refusals",
         "How often a share had no room",
         "share",
         sample -> eachShare(budget::refusals, sample::call));
   }
 
-  private void shareGauge(String name, String help, ToLongFunction<Share> value) {
-    gauge(name, help, "share", sample -> eachShare(value, sample::call));
+  private void shareGauge(
+      MetricTable table, String name, String help, ToLongFunction<Share> value) {
+    table.gauge(name, help, "share", sample -> eachShare(value, sample::call));
   }
 
   private static void eachShare(ToLongFunction<Share> value, BiConsumer<Double, String> sample) {
@@ -192,8 +267,8 @@ final class NodeMetrics {
     }
   }
 
-  private void registerCertificates() {
-    gauge(
+  private void registerCertificates(MetricTable table) {
+    table.gauge(
         "raftctl_certificate_expiry_time_seconds",
         "When a certificate of the node or its authority expires, in seconds since 1970",
         "file",
@@ -206,25 +281,26 @@ final class NodeMetrics {
                             (double) first.getNotAfter().toInstant().getEpochSecond(), file)));
   }
 
-  private void registerProcess() {
+  private void registerProcess(MetricTable table) {
     var runtime = ManagementFactory.getRuntimeMXBean();
     var memory = ManagementFactory.getMemoryMXBean();
-    gauge(
+    table.gauge(
         "process_start_time_seconds",
         "When the process started, in seconds since 1970",
         () -> runtime.getStartTime() / 1e3);
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean system) {
-      counter("process_cpu_seconds", "Processor time used", () -> system.getProcessCpuTime() / 1e9);
-      gauge("process_open_fds", "Open files", system::getOpenFileDescriptorCount);
+      table.counter(
+          "process_cpu_seconds", "Processor time used", () -> system.getProcessCpuTime() / 1e9);
+      table.gauge("process_open_fds", "Open files", system::getOpenFileDescriptorCount);
     }
     // `etcdctl check datascale` needs it.
-    GaugeWithCallback.builder()
-        .name("process_resident_memory_bytes")
-        .help("Memory that the process takes")
-        .callback(sample -> residentBytes().ifPresent(sample::call))
-        .register(requireNonNull(registry));
-    gauge(
+    table.gauge(
+        "process_resident_memory_bytes",
+        "Memory that the process takes",
+        "",
+        sample -> residentBytes().ifPresent(sample::call));
+    table.gauge(
         "jvm_memory_used_bytes",
         "Memory that the JVM uses",
         "area",
@@ -232,11 +308,11 @@ final class NodeMetrics {
           sample.call(used(memory.getHeapMemoryUsage()), "heap");
           sample.call(used(memory.getNonHeapMemoryUsage()), "nonheap");
         });
-    gauge(
+    table.gauge(
         "jvm_threads_current",
         "Platform threads",
         ManagementFactory.getThreadMXBean()::getThreadCount);
-    counter(
+    table.counter(
         "jvm_gc_collection_seconds",
         "Time spent in garbage collection",
         "gc",
@@ -259,41 +335,5 @@ final class NodeMetrics {
 
   private static double used(MemoryUsage usage) {
     return usage.getUsed();
-  }
-
-  private void gauge(String name, String help, DoubleSupplier value) {
-    GaugeWithCallback.builder()
-        .name(name)
-        .help(help)
-        .callback(sample -> sample.call(value.getAsDouble()))
-        .register(requireNonNull(registry));
-  }
-
-  private void gauge(
-      String name, String help, String label, Consumer<GaugeWithCallback.Callback> samples) {
-    GaugeWithCallback.builder()
-        .name(name)
-        .help(help)
-        .labelNames(label)
-        .callback(samples)
-        .register(requireNonNull(registry));
-  }
-
-  private void counter(String name, String help, DoubleSupplier value) {
-    CounterWithCallback.builder()
-        .name(name)
-        .help(help)
-        .callback(sample -> sample.call(value.getAsDouble()))
-        .register(requireNonNull(registry));
-  }
-
-  private void counter(
-      String name, String help, String label, Consumer<CounterWithCallback.Callback> samples) {
-    CounterWithCallback.builder()
-        .name(name)
-        .help(help)
-        .labelNames(label)
-        .callback(samples)
-        .register(requireNonNull(registry));
   }
 }

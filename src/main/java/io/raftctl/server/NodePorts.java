@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
@@ -11,8 +12,6 @@ import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.admin.MemberAttributes;
-import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
 import java.io.IOException;
@@ -35,7 +34,7 @@ final class NodePorts {
   private final RouteTable routes;
   private final IoThread io;
   private final Connections connections;
-  private final Consumer<String> log;
+  private final NodeLog log;
   private final Consumer<Runnable> taken;
   private final AccessControl access;
 
@@ -44,13 +43,13 @@ final class NodePorts {
       NodeSettings settings,
       RouteTable routes,
       IoThread io,
-      Budget budget,
-      Consumer<String> log,
+      Connections connections,
+      NodeLog log,
       Consumer<Runnable> taken) {
     this.settings = settings;
     this.routes = routes;
     this.io = io;
-    this.connections = new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log);
+    this.connections = connections;
     this.log = log;
     this.taken = taken;
     NodeTls tls = settings.tls();
@@ -58,7 +57,7 @@ final class NodePorts {
     this.access =
         new AccessControl(
             routes.services().identities(),
-            new AccessControl.Port(needsProof, !isEtcd(), this::isOfNode),
+            new AccessControl.Port(needsProof, !settings.etcd().isOfEtcdCommand(), this::isOfNode),
             log);
   }
 
@@ -77,7 +76,7 @@ final class NodePorts {
         tls(
             refusal -> {
               refused.run();
-              log.accept(refusal);
+              log.warn(refusal);
             });
     String option = option("--listen", "--listen-peer-urls");
     return open(peers, settings.listen(), option, access, tls);
@@ -115,7 +114,7 @@ final class NodePorts {
       ClientPort port =
           ClientPort.bind(
               address,
-              routes.forClients(allowed, peers != null && isEtcd()),
+              routes.forClients(allowed, peers != null && settings.etcd().isOfEtcdCommand()),
               grpc,
               connections,
               io,
@@ -137,7 +136,7 @@ final class NodePorts {
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
   HttpPort openForOperators() throws StartException {
-    return open(routes.forOperators(access), settings.http(), "--http", tls(log));
+    return open(routes.forOperators(access), settings.http(), "--http", tls(log::warn));
   }
 
   private HttpPort open(Routes table, Address address, String option, PortTls tls)
@@ -168,14 +167,14 @@ final class NodePorts {
     TlsIdentity identity =
         port.stream().flatMap(url -> Stream.ofNullable(url.identity())).findFirst().orElse(null);
     if (identity == null) {
-      return PortTls.none(log);
+      return PortTls.none(log::warn);
     }
     TlsVersion lowest =
         port.stream().map(Listener::lowest).max(TlsVersion::compareTo).orElseThrow();
     boolean alsoPlain = port.stream().anyMatch(url -> url.identity() == null);
     return needsCertificate(port)
-        ? PortTls.of(identity, lowest, false, log)
-        : PortTls.withoutClientCertificates(identity, lowest, alsoPlain, log);
+        ? PortTls.of(identity, lowest, false, log::warn)
+        : PortTls.withoutClientCertificates(identity, lowest, alsoPlain, log::warn);
   }
 
   /// @param refusals takes a line when a connection is refused, at a limited rate
@@ -189,11 +188,7 @@ final class NodePorts {
 
   /// The name of an option of `raftctl node` or of `raftctl etcd`, whichever has started this node.
   private String option(String ofNode, String ofEtcd) {
-    return isEtcd() ? ofEtcd : ofNode;
-  }
-
-  private boolean isEtcd() {
-    return !settings.etcd().attributes().equals(MemberAttributes.NONE);
+    return settings.etcd().isOfEtcdCommand() ? ofEtcd : ofNode;
   }
 
   private static StartException cannotListen(String option, Address address, IOException e) {

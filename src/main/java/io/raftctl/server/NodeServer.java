@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
 import io.raftctl.events.NodeFeed;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -9,6 +10,7 @@ import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.server.connection.Connections;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.LivePage;
@@ -57,7 +59,7 @@ public final class NodeServer implements AutoCloseable {
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
-  private final Consumer<String> log;
+  private final NodeLog log;
   private final IoThread io;
   private final KnownMembers knownMembers;
   private final NodeGate gate;
@@ -96,7 +98,7 @@ public final class NodeServer implements AutoCloseable {
         throws StartException;
   }
 
-  private NodeServer(NodeSettings settings, @Nullable StateMachine machine, Consumer<String> log) {
+  private NodeServer(NodeSettings settings, @Nullable StateMachine machine, NodeLog log) {
     this.settings = settings;
     this.program = machine instanceof ExecMachine ours ? ours : null;
     this.store = machine instanceof KeyValueStore ours ? ours : null;
@@ -105,7 +107,7 @@ public final class NodeServer implements AutoCloseable {
     this.http = settings.http();
     this.io = new IoThread("io-" + settings.id());
     this.gate = new NodeGate(settings.id(), new AccessFile(settings.data()).read());
-    this.accessCopy = new AccessCopy(new AccessFile(settings.data()), gate, log);
+    this.accessCopy = new AccessCopy(new AccessFile(settings.data()), gate, log::warn);
     this.knownMembers = new KnownMembers(settings, gate);
     taken.push(io::close);
   }
@@ -114,8 +116,7 @@ public final class NodeServer implements AutoCloseable {
   ///
   /// @param log takes lines for the operator, on any thread
   /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(NodeSettings settings, Consumer<String> log)
-      throws StartException {
+  public static NodeServer start(NodeSettings settings, NodeLog log) throws StartException {
     return start(settings, (ExecSettings) null, log);
   }
 
@@ -124,11 +125,12 @@ public final class NodeServer implements AutoCloseable {
   /// @param exec the program that is the state machine; null for the built-in one
   /// @param log takes lines for the operator, on any thread
   /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(
-      NodeSettings settings, @Nullable ExecSettings exec, Consumer<String> log)
+  public static NodeServer start(NodeSettings settings, @Nullable ExecSettings exec, NodeLog log)
       throws StartException {
     StateMachine machine =
-        exec == null ? new KeyValueStore(settings.etcd().quotaBytes()) : new ExecMachine(exec, log);
+        exec == null
+            ? new KeyValueStore(settings.etcd().quotaBytes())
+            : new ExecMachine(exec, log::warn);
     MachineFaults faults = settings.faults() ? new MachineFaults() : null;
     return serve(
         settings,
@@ -143,7 +145,7 @@ public final class NodeServer implements AutoCloseable {
   ///
   /// @param log takes lines for the operator, on any thread
   /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(NodeSettings settings, NodeStarter starter, Consumer<String> log)
+  public static NodeServer start(NodeSettings settings, NodeStarter starter, NodeLog log)
       throws StartException {
     return serve(settings, null, null, starter, log);
   }
@@ -153,11 +155,11 @@ public final class NodeServer implements AutoCloseable {
       @Nullable StateMachine machine,
       @Nullable MachineFaults faults,
       NodeStarter starter,
-      Consumer<String> log)
+      NodeLog log)
       throws StartException {
     settings.check();
     new ReadyFile(settings.readyFile()).check();
-    LibraryLogging.redirect(log);
+    LibraryLogging.redirect(log::warn);
     NodeServer server = new NodeServer(settings, machine, log);
     try {
       server.open(starter, faults);
@@ -220,7 +222,7 @@ public final class NodeServer implements AutoCloseable {
             io,
             faults,
             traffic,
-            log,
+            log::warn,
             expelled::complete);
     taken.push(transport::close);
     knownMembers.connect(transport);
@@ -233,7 +235,7 @@ public final class NodeServer implements AutoCloseable {
       taken.push(() -> releasePackets(packets));
     }
     if (program != null) {
-      ProgramWatch watch = new ProgramWatch(served, program, admin, log);
+      ProgramWatch watch = new ProgramWatch(served, program, admin, log::warn);
       taken.push(watch::close);
       watch.start();
     }
@@ -247,16 +249,19 @@ public final class NodeServer implements AutoCloseable {
   private HttpPort bindPorts(ServedNode served, PeerAdmin admin, LivePage page, PeerService peers)
       throws StartException {
     NodeCertificates certificates = new NodeCertificates(settings);
-    certificates.follow(io, log);
+    certificates.follow(io, log::warn);
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
-    NodeMetrics metrics = new NodeMetrics(served, certificates, budget);
+    Connections connections =
+        new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
         new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io, log);
     taken.push(layer::close);
+    NodeMetrics metrics =
+        new NodeMetrics(served, layer, settings.etcd(), certificates, budget, connections);
     RouteTable routes = new RouteTable(served, layer, page, metrics);
-    NodePorts ports = new NodePorts(settings, routes, io, budget, log, taken::push);
+    NodePorts ports = new NodePorts(settings, routes, io, connections, log, taken::push);
     listening = ports.openForNodes(peers, knownMembers::refusedConnection);
     knownMembers.listening(listening);
     attributes = settings.etcd().attributesAt(ports.openForClients());
@@ -275,7 +280,7 @@ public final class NodeServer implements AutoCloseable {
         traffic,
         new MessageDelay(settings.messageDelay(), io::schedule),
         this::receive,
-        log);
+        log::warn);
   }
 
   /// Reports this node's address to the members, or asks them to add this node.
@@ -284,11 +289,11 @@ public final class NodeServer implements AutoCloseable {
         new Registration(
             served,
             knownMembers,
-            new MovedHost(served, admin, knownMembers, listening, log),
+            new MovedHost(served, admin, knownMembers, listening, log::warn),
             settings.join(),
             () -> incarnation,
             admin,
-            log,
+            log::warn,
             expelled::complete);
     taken.push(introduction::close);
     introduction.start();
@@ -316,7 +321,7 @@ public final class NodeServer implements AutoCloseable {
     try {
       packets.clear();
     } catch (PacketFilterException e) {
-      log.accept(e.getMessage() + "; " + e.hint());
+      log.warn(e.getMessage() + "; " + e.hint());
     }
   }
 
@@ -353,8 +358,8 @@ public final class NodeServer implements AutoCloseable {
       }
 
       @Override
-      public void changed(String line) {
-        log.accept(line);
+      public NodeLog log() {
+        return log;
       }
 
       @Override
@@ -369,7 +374,7 @@ public final class NodeServer implements AutoCloseable {
 
       @Override
       public void halted(String reason, Throwable cause) {
-        log.accept("halted: " + reason);
+        log.error("halted: " + reason);
         halted.complete(reason);
       }
     };

@@ -4,8 +4,10 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
 import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.AuthMethods;
 import io.raftctl.server.etcd.ClusterMethods;
 import io.raftctl.server.etcd.ElectionMethods;
@@ -46,7 +48,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ public final class NodeServices implements AutoCloseable {
   private final MemberService members;
   private final TokenService tokens;
   private final Identities identities;
+  private final RequestReports reports;
   private final LeaderRequirement requirement;
   private final @Nullable StoreService store;
   private final List<RpcMethod<?, ?>> ownMethods = new ArrayList<>();
@@ -74,7 +76,8 @@ public final class NodeServices implements AutoCloseable {
       Peers peers,
       BiConsumer<NodeId, Address> introduced,
       IoThread io,
-      Consumer<String> log) {
+      NodeLog log) {
+    this.reports = new RequestReports(log);
     Node node = served.node();
     KeyValueStore keys = served.store();
     Background background = new VirtualThreads(node, io);
@@ -103,7 +106,8 @@ public final class NodeServices implements AutoCloseable {
     this.store = new StoreService(node, keys, admission, commands, leader, link, background);
     store.start(settings.retention(), settings.progressInterval());
     store.startUpkeep(
-        new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()), log);
+        new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()),
+        log::warn);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
     UserService users = new UserService(commands, admin, leader, identities.logins(), log);
     users.start(background);
@@ -114,14 +118,14 @@ public final class NodeServices implements AutoCloseable {
     etcdMethods.addAll(
         new ClusterMethods(served, members, leader, link, attributes, ids, scheme).all());
     etcdMethods.addAll(
-        new MaintenanceMethods(served, store, admin, ids, settings.quotaBytes()).all());
+        new MaintenanceMethods(served, store, admin, ids, settings.sizeBytesMax()).all());
   }
 
   /// The services of gRPC for one port.
   ///
   /// @param peers takes the messages of other nodes; null on a port for clients only
   public List<ServerServiceDefinition> grpc(AccessControl access, @Nullable PeerService peers) {
-    GrpcEntrance entrance = new GrpcEntrance(access, requirement);
+    GrpcEntrance entrance = new GrpcEntrance(access, requirement, reports);
     List<ServerServiceDefinition> all = new ArrayList<>();
     if (peers != null) {
       all.add(entrance.guard(peers.bindService(), true));
@@ -140,6 +144,10 @@ public final class NodeServices implements AutoCloseable {
   /// Null if a program is the state machine.
   public @Nullable StoreService store() {
     return store;
+  }
+
+  public RequestReports reports() {
+    return reports;
   }
 
   public Identities identities() {

@@ -62,7 +62,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
     StoreService store = services.store();
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
-      JsonGateway gateway = new JsonGateway(services.etcdMethods(), access);
+      JsonGateway gateway = new JsonGateway(services.etcdMethods(), access, services.reports());
       String version =
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
               .formatted(EtcdSettings.VERSION, EtcdSettings.CLUSTER_VERSION);
@@ -79,7 +79,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
                   .with(WITHOUT_USER)));
     }
     table.add(unknown());
-    return new Router(table, access, served::hosts);
+    return new Router(table, access, served::hosts, services.reports());
   }
 
   private List<Route> own() {
@@ -131,7 +131,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
     List<Route> table = new ArrayList<>(monitoring());
     table.replaceAll(route -> route.with(WITHOUT_USER));
     table.add(unknown("/metrics, /health, /livez and /readyz"));
-    return new Router(table, access, served::hosts);
+    return new Router(table, access, served::hosts, services.reports());
   }
 
   /// The page that shows the cluster, the routes that it uses, and the routes for tools.
@@ -163,7 +163,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
             unknown(
                 "/, /block, /unblock, /disk, /clock, /test, /status, /metrics, /livez, /readyz, "
                     + String.join(", ", OF_THE_PAGE))));
-    return new Router(table, access, served::hosts);
+    return new Router(table, access, served::hosts, services.reports());
   }
 
   /// A route for which GET and POST have the same effect, so that `curl http://HOST:9090/block`

@@ -2,6 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.security.CertifiedName;
 import io.raftctl.statemachine.access.UserTable;
+import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /// The proof that a client sends with a request.
@@ -13,18 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// @param isPrivate whether nobody else can read the connection: false for plain text that leaves
 ///   the machine
 /// @param onBehalfOf the [Permissions#user] of the client whose request a node passes on, or null
+/// @param address that of the client, for the log; null if it is not known
 public record Credentials(
     @Nullable CertifiedName certificate,
     @Nullable String token,
     boolean isCookie,
     boolean isPrivate,
-    @Nullable String onBehalfOf) {
+    @Nullable String onBehalfOf,
+    @Nullable InetAddress address) {
   private static final String BEARER = "Bearer ";
 
   /// The credentials of a client that sends no cookie.
   public Credentials(
       @Nullable CertifiedName certificate, @Nullable String token, boolean isPrivate) {
-    this(certificate, token, false, isPrivate, null);
+    this(certificate, token, false, isPrivate, null, null);
   }
 
   /// Reads the token from the header `Authorization`. Clients of etcd send a login without a
@@ -43,6 +46,10 @@ public record Credentials(
       return header;
     }
     return header.contains(" ") ? null : UserTable.LOGIN; // Another server has issued it.
+  }
+
+  public String host() {
+    return address == null ? "an unknown address" : address.getHostAddress();
   }
 
   boolean hasAccessToken() {

@@ -190,7 +190,9 @@ public final class LeaderForwarder {
     private void fail(Throwable failure) {
       RequestException problem = failure instanceof RequestException it ? it : null;
       isInDoubt |= writes && (problem == null || problem.code() == ErrorCode.INDETERMINATE);
-      if (isInDoubt && problem != null && problem.concernsPermissions()) {
+      if (isInDoubt
+          && problem != null
+          && (problem.isDenial() || problem.refusal() == Refusal.OLD_PERMISSIONS)) {
         timeOut(); // The refusal would say that the write was not applied.
       } else if (!mayTryAgain(failure)) {
         result.completeExceptionally(failure);

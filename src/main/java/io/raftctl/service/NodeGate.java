@@ -139,9 +139,7 @@ public final class NodeGate implements Node {
     if (there == null) {
       return copy;
     }
-    boolean isCurrent = there.hasCaughtUpOnce();
-    AccessTable applied = there.access();
-    return isCurrent || applied.changedAt() >= copy.changedAt() ? applied : copy;
+    return there.hasCaughtUpOnce() ? there.access() : there.access().orNewer(copy);
   }
 
   @Override

@@ -115,7 +115,7 @@ public enum Refusal {
   }
 
   /// The same refusal, which raftctl's own clients get in other words.
-  RequestException explainedAs(ErrorCode ownCode, String message, String ownHint) {
+  public RequestException explainedAs(ErrorCode ownCode, String message, String ownHint) {
     return new RequestException(new Problem(ownCode, message, ownHint), this, text);
   }
 

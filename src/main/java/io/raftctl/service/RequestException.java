@@ -179,10 +179,8 @@ public final class RequestException extends RuntimeException {
   }
 
   /// Whether the client was refused because of its identity or its permissions.
-  public boolean concernsPermissions() {
-    return code() == ErrorCode.DENIED
-        || refusal == Refusal.USER_EMPTY
-        || refusal == Refusal.OLD_PERMISSIONS;
+  public boolean isDenial() {
+    return code() == ErrorCode.DENIED || refusal == Refusal.USER_EMPTY;
   }
 
   public String message() {

@@ -168,7 +168,10 @@ final class NodeRun implements AutoCloseable {
             pending,
             applier,
             snapshots,
-            new MemoryGuard(node.memory(), () -> 0, _ -> false));
+            new MemoryGuard(
+                node.memory(),
+                () -> 0,
+                command -> world.keepsHistory() && observed.frees(command)));
     long begun = node.clock().micros() - random.nextLong(node.tickMicros());
     ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);
     leaseClock = new LeaseClock(node.clock(), 1_000 * node.tickMicros());
@@ -179,7 +182,7 @@ final class NodeRun implements AutoCloseable {
             line -> world.note(id, id + ": " + line));
     followed = raft.members();
     memberAddresses.putAll(MemberAddresses.of(followed, settings()));
-    served = new ServedRun(node, this);
+    served = new ServedRun(node, this, machine);
     boolean isExternal = world.config().core().appliesAsync();
     services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
   }

@@ -17,6 +17,7 @@ import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.simulation.config.NodeConfig;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.statemachine.session.SessionMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class ServedRun implements Node {
   private final SimulatedNode machine;
   private final NodeRun run;
+  private final SessionMachine sessions;
   private final NodeCounters counters = new NodeCounters();
   private final CatchUp catchUp;
 
   /// The status after the last turn; null until a client uses the store.
   private @Nullable NodeStatus status;
 
-  ServedRun(SimulatedNode machine, NodeRun run) {
+  ServedRun(SimulatedNode machine, NodeRun run, SessionMachine sessions) {
+    this.sessions = sessions;
     this.machine = machine;
     this.run = run;
     this.catchUp = new CatchUp(run.pending, run::arrive);
@@ -47,6 +50,7 @@ final class ServedRun implements Node {
       NodeStatus now = NodeStatus.of(run.loop, null);
       catchUp.turned(now.term(), now.leader());
       status = now;
+      machine.accessCopy = hasCaughtUpOnce() ? sessions.access() : machine.accessCopy;
     }
   }
 
@@ -146,10 +150,9 @@ final class ServedRun implements Node {
     throw new AssertionError("no simulated client reads the log");
   }
 
-  /// No simulated client creates tokens.
   @Override
   public AccessTable access() {
-    return AccessTable.EMPTY;
+    return hasCaughtUpOnce() ? sessions.access() : sessions.access().orNewer(machine.accessCopy);
   }
 
   @Override

@@ -327,10 +327,9 @@ final class SimulatedClients {
   private void run(long index, SessionCommand command) {
     byte[] bytes = command.machineCommand();
     if (bytes == null) {
-      throw new Violation(
-          command instanceof SessionCommand.Cancel
-              ? "a cancelled request ran: " + command
-              : "no client changes tokens");
+      Violation.unless(
+          command instanceof SessionCommand.ChangeAccess, "a cancelled request ran: %s", command);
+      return;
     }
     if (RequestFormat.isRequest(bytes)) {
       usesStore = true; // StoreClients check it.

@@ -1,7 +1,9 @@
 package io.raftctl.simulation;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
@@ -11,6 +13,7 @@ import io.raftctl.service.store.StoreService;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -65,13 +68,17 @@ final class SimulatedLeaderLink implements LeaderLink {
     Runnable lost = () -> run.plan(0, broken);
     Consumer<Runnable> back =
         reply -> world.carry(to.leader(), node.id(), () -> run.plan(0, reply), lost);
-    Caller caller = to.caller().passingOn(to.caller().permissions().prefix());
+    Caller caller = to.caller();
+    CertifiedName certificate = CertifiedName.ofNode(node.id().value(), List.of());
+    Credentials client =
+        new Credentials(certificate, null, false, true, caller.permissions().user(), null);
     Runnable serve =
         () ->
             leader.services.answer(
                 REQUEST_BYTES,
                 caller,
-                (services, passedOn) -> request.apply(services.store(), passedOn),
+                (services, choices) ->
+                    request.apply(services.store(), services.admit(client, choices).passingOn("")),
                 result -> back.accept(() -> answer.complete(result)),
                 problem -> back.accept(() -> answer.completeExceptionally(problem)));
     world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);

@@ -25,6 +25,7 @@ import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.simulation.invariants.RecoveredCluster;
 import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.simulation.observers.ClientHistory;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.DataDirectory;
@@ -54,6 +55,10 @@ final class SimulatedNode {
   private SimulatedDisk disk;
   private final DiskTrouble trouble;
   private final SimulatedMemory memory = new SimulatedMemory();
+
+  /// The tokens and users that the node keeps in a file of their own.
+  AccessTable accessCopy = AccessTable.EMPTY;
+
   private long incarnation;
 
   /// The newest version of the shared formats that the node's release understands. An older release
@@ -376,6 +381,7 @@ final class SimulatedNode {
 
   /// Replaces the disk by an empty one, and restarts the node under its old id.
   void loseDisk() {
+    accessCopy = AccessTable.EMPTY;
     crash();
     disk = world.config().disks().empty(id, random);
     trouble.replaced(disk);

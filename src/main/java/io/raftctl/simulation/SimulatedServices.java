@@ -4,11 +4,15 @@ import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientRole;
+import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
+import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
+import io.raftctl.service.Identities;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
@@ -18,6 +22,7 @@ import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.simulation.config.NodeConfig;
 import io.raftctl.simulation.coverage.Mark;
 import io.raftctl.simulation.invariants.BudgetUse;
@@ -25,6 +30,8 @@ import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.RequestRules;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +51,11 @@ final class SimulatedServices implements Background {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(10);
 
+  /// Keys and history reach their share of it after some dozens of writes.
+  private static final long HEAP_BYTES = 64 << 10;
+
   private final SimulatedNode node;
+  private final AccessControl access;
   private final NodeRun run;
   private final Budget budget = new Budget(MEMORY_BYTES);
   private final CommandService commands;
@@ -64,6 +75,13 @@ final class SimulatedServices implements Background {
         new Admission(served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.BYTES_MAX);
     LeaderForwarder leader = new LeaderForwarder(served, members, admission, this);
     LeaderLink link = new SimulatedLeaderLink(node, run);
+    Identities identities =
+        new Identities(served, Duration.ZERO, InstantSource.fixed(Instant.EPOCH));
+    access =
+        new AccessControl(
+            identities,
+            new AccessControl.Port(true, false, name -> !name.nodes().isEmpty()),
+            _ -> {});
     budgetUse = new BudgetUse(node.id(), budget);
     commands = new CommandService(served, members, admission, null, node.world()::nextSession);
     store =
@@ -77,11 +95,32 @@ final class SimulatedServices implements Background {
     if (store != null) {
       store.start(new Retention.Unlimited(), PROGRESS_INTERVAL);
     }
+    if (node.world().keepsHistory()) {
+      keepHistory();
+    }
+  }
+
+  void keepHistory() {
+    store()
+        .startUpkeep(
+            new StoreUpkeep.Limits(Long.MAX_VALUE, HEAP_BYTES),
+            _ -> node.world().coverage().reach(Mark.MEMORY_COMPACTED));
+  }
+
+  /// Finds the permissions of a client.
+  ///
+  /// @param choices has the entrance and the choices of the client
+  Caller admit(Credentials client, Caller choices) {
+    return access
+        .admit(client, ClientRole.READ, choices.entrance())
+        .withTimeout(choices.timeout())
+        .withMemory(choices.memory())
+        .withWriteId(choices.writeId());
   }
 
   /// A client with all permissions.
   static Caller caller(Entrance entrance, Duration timeout) {
-    return new Caller(entrance, Permissions.ALL, () -> {}).withTimeout(timeout);
+    return new Caller(entrance, Permissions.NODE, () -> {}).withTimeout(timeout);
   }
 
   CommandService commands() {

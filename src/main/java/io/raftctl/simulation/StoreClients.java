@@ -49,6 +49,7 @@ final class StoreClients {
 
   private static final int LOCKS = 4;
   private static final int CANDIDATES = 3;
+  private static final int USERS_MAX = 2;
 
   private final World world;
   private final SimulatedClients clients;
@@ -62,6 +63,7 @@ final class StoreClients {
   private long answered;
 
   private long values;
+  private int users;
 
   StoreClients(World world, SimulatedClients clients, long seed) {
     this.world = world;
@@ -89,6 +91,12 @@ final class StoreClients {
       case READ -> read(process, requests);
       case WATCH -> watch(process, requests, name);
       case LEASE -> new SimulatedLease(this, process, name).begin();
+      case USER -> {
+        if (keepsSessions() && ++users <= USERS_MAX) {
+          new SimulatedUser(this, process, "user" + name).begin();
+        }
+      }
+      case HISTORY -> world.keepHistory();
       case LOCK -> compete("lock" + random.nextInt(LOCKS), random);
     }
   }
@@ -190,9 +198,8 @@ final class StoreClients {
   /// node may repeat them. That needs a session which does not expire meanwhile.
   private void writeAt(
       SimulatedNode node, ClientProcess process, Request request, Consumer<Result> done) {
-    boolean keepsSessions = world.config().core().sessions().equals(SessionLimits.DEFAULT);
     RequestId id =
-        keepsSessions && process.random.nextBoolean()
+        keepsSessions() && process.random.nextBoolean()
             ? new RequestId(world.nextSession(), 1)
             : null;
     long floor = answered;
@@ -210,6 +217,10 @@ final class StoreClients {
                 history().refused(request);
               }
             });
+  }
+
+  private boolean keepsSessions() {
+    return world.config().core().sessions().equals(SessionLimits.DEFAULT);
   }
 
   private Result written(Request request, Result result, long floor) {

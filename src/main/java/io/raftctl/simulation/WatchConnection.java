@@ -14,6 +14,7 @@ import io.raftctl.service.store.WatchOptions;
 import io.raftctl.service.store.WatchReply;
 import io.raftctl.service.store.WatchRequest;
 import io.raftctl.store.keyspace.KeyRange;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   /// A node has memory for nine such streams.
   private static final long STREAM_BYTES = 20 << 10;
+
+  /// A node keeps compacted events only for a second, so a client that reads late may miss them.
+  private static final Duration STALL = Duration.ofMillis(500);
 
   private static final WatchOptions OPTIONS = new WatchOptions(true, true, true, false, true);
 
@@ -40,6 +44,11 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   private Runnable onReply = () -> {};
   private boolean hasReported;
+
+  /// The time at which the node stopped sending, because the client did not read.
+  private long blockedNanos;
+
+  private boolean wasStalled;
   private @Nullable Throwable failure;
 
   /// Null unless the node serves the stream. The same holds for its memory.
@@ -88,6 +97,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   @Override
   public void send(WatchReply reply) {
     unread.add(reply);
+    blockedNanos = unread.size() == UNREAD_MAX ? client.nanos() : blockedNanos;
     onReply.run();
   }
 
@@ -120,6 +130,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
       throw SimulatedServices.problem(
           failure == null ? Refusal.CONNECTION_LOST.exception() : failure);
     }
+    wasStalled |= !isReady() && client.nanos() - blockedNanos > STALL.toNanos();
     if (!isReady() && run != null && stream != null) {
       client.deliver(run, stream::onReady);
     }
@@ -129,10 +140,10 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   }
 
   /// Whether nothing has disturbed the watch: it has begun to report, the client has read all
-  /// replies, and the node has neither crashed, paused nor loaded a snapshot.
+  /// replies without a long delay, and the node has neither crashed, paused nor loaded a snapshot.
   boolean isServing() {
     boolean isCalm = run != null && isNodeAlive() && run.disturbances == disturbances;
-    return isCalm && hasReported && unread.isEmpty();
+    return isCalm && hasReported && !wasStalled && unread.isEmpty();
   }
 
   /// The oldest revision that the node can report now.

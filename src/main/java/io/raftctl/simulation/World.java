@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,6 +53,7 @@ final class World {
   private long syncMicrosMax;
   private long nextSession = FIRST_SESSION;
   private boolean isStoreUsed;
+  private boolean keepsHistory;
 
   World(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
     this.config = config;
@@ -342,6 +344,21 @@ final class World {
   /// Whether a client has begun to use the store with revisions.
   boolean isStoreUsed() {
     return isStoreUsed;
+  }
+
+  /// Whether the nodes keep their history as `raftctl etcd` does.
+  boolean keepsHistory() {
+    return keepsHistory;
+  }
+
+  void keepHistory() {
+    if (!keepsHistory) {
+      keepsHistory = true;
+      machines().stream()
+          .map(SimulatedNode::run)
+          .filter(Objects::nonNull)
+          .forEach(run -> run.services.keepHistory());
+    }
   }
 
   void useStore() {

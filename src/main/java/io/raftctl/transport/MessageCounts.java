@@ -1,10 +1,22 @@
 package io.raftctl.transport;
 
+import io.raftctl.api.Latencies;
+import io.raftctl.raft.NodeId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts the messages between this node and its peers since the start. Any thread may count and
 /// read.
 public final class MessageCounts {
+  /// The counts for one peer.
+  ///
+  /// @param failures connections that broke, or could not be opened
+  public record OfPeer(
+      LongAdder sentBytes, LongAdder receivedBytes, LongAdder failures, Latencies roundTrips) {}
+
+  private final Map<NodeId, OfPeer> peers = new ConcurrentHashMap<>();
+
   /// Sent messages.
   public final LongAdder sent = new LongAdder();
 
@@ -23,4 +35,9 @@ public final class MessageCounts {
   /// Streams that this node refused, such as from another cluster, from a removed node, to a wrong
   /// address, or with a malformed message.
   public final LongAdder refused = new LongAdder();
+
+  public OfPeer of(NodeId peer) {
+    return peers.computeIfAbsent(
+        peer, _ -> new OfPeer(new LongAdder(), new LongAdder(), new LongAdder(), new Latencies()));
+  }
 }

@@ -2,6 +2,7 @@ package io.raftctl.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.NodeLog;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import java.util.ArrayList;
@@ -19,8 +20,10 @@ class StatusNoticesTest {
         public void begins(long incarnation) {}
 
         @Override
-        public void changed(String line) {
-          lines.add(line);
+        public NodeLog log() {
+          return line -> {
+            lines.add(line);
+          };
         }
 
         @Override

@@ -53,7 +53,7 @@ class MovedHostTest {
   }
 
   private NodeServer start(String id, Address listen, Consumer<String> log) throws StartException {
-    return NodeServer.start(settings(id, listen), log);
+    return NodeServer.start(settings(id, listen), log::accept);
   }
 
   private NodeServer start(String id) throws StartException {

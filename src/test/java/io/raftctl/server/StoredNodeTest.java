@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeLog;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -85,7 +86,9 @@ class StoredNodeTest {
     public void begins(long incarnation) {}
 
     @Override
-    public void changed(String line) {}
+    public NodeLog log() {
+      return line -> {};
+    }
 
     @Override
     public void membersChanged(Configuration members) {}

@@ -92,18 +92,18 @@ class AccessControlTest {
   void unknownCookieIsIgnoredWhereNoTokenIsNeeded() throws Exception {
     String foreign = Tokens.create();
     AccessControl open = TestAccess.of(node, false, log::add);
-    Credentials nobody = new Credentials(null, foreign, true, true, null);
+    Credentials nobody = new Credentials(null, foreign, true, true, null, null);
     assertThat(open.check(nobody, ClientRole.BREAK)).isEqualTo(Permissions.ALL);
     open.logAct(nobody, Permissions.ALL, "the request", "");
     assertThat(log).isEmpty();
     assertThat(
             access
-                .check(new Credentials(ANN, foreign, true, true, null), ClientRole.WRITE)
+                .check(new Credentials(ANN, foreign, true, true, null, null), ClientRole.WRITE)
                 .holder())
         .isEqualTo("client ann");
     assertThatThrownBy(() -> access.check(nobody, ClientRole.READ))
         .hasMessage("the token is unknown or revoked");
-    Credentials known = new Credentials(ANN, token, true, true, null);
+    Credentials known = new Credentials(ANN, token, true, true, null, null);
     assertThat(open.check(known, ClientRole.READ).holder()).startsWith("token ");
   }
 

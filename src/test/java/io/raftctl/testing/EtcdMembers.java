@@ -25,6 +25,9 @@ public final class EtcdMembers implements AutoCloseable {
   private final List<Integer> ports = FreePorts.choose(3 * (FOUNDERS + 1));
   private final Map<Integer, Process> running = new TreeMap<>();
 
+  private final Map<Integer, CuttableLink> links = new TreeMap<>();
+  private boolean usesLinks;
+
   /// The program, the beginning of the name of each data directory, and further flags.
   public List<String> program = RAFTCTL;
 
@@ -82,10 +85,14 @@ public final class EtcdMembers implements AutoCloseable {
   /// Starts a member, and returns at once.
   public void launch(int member) throws IOException {
     List<String> command = new ArrayList<>(program);
-    command.addAll(flags);
+    // Etcd 3.5 lacks these two flags of 3.6.
+    flags.stream()
+        .filter(
+            flag -> program.equals(RAFTCTL) || !flag.matches("--(feature-gates|watch-progress).*"))
+        .forEach(command::add);
     command.addAll(identity(member));
     command.add("--initial-cluster-state=" + (member > FOUNDERS ? "existing" : "new"));
-    command.add("--listen-peer-urls=" + url(peer(member)));
+    command.add("--listen-peer-urls=" + url(listenAddress(member)));
     command.add("--listen-client-urls=" + url(client(member)));
     command.add("--advertise-client-urls=" + url(client(member)));
     command.add("--listen-metrics-urls=http://" + metrics(member));
@@ -95,6 +102,25 @@ public final class EtcdMembers implements AutoCloseable {
         order
             .with("RAFTCTL_JAVA_OPTS", javaOptions)
             .start(folder.resolve("m.out"), logFile(member)));
+  }
+
+  /// From their next start on, the founders get the messages of other members through links.
+  public void useLinks() {
+    usesLinks = true;
+  }
+
+  public CuttableLink link(int member) {
+    return links.get(member);
+  }
+
+  /// A node that listens on one address would tell it to the others while its link is cut.
+  private String listenAddress(int member) throws IOException {
+    if (!usesLinks || member > FOUNDERS) {
+      return peer(member);
+    }
+    int port = FreePorts.choose();
+    links.put(member, new CuttableLink(peer(member), port));
+    return "0.0.0.0:" + port;
   }
 
   /// Starts members, and returns once they serve.
@@ -130,6 +156,9 @@ public final class EtcdMembers implements AutoCloseable {
 
   public void kill(int member) {
     running.remove(member).destroyForcibly().onExit().join();
+    if (links.remove(member) instanceof CuttableLink link) {
+      link.close();
+    }
   }
 
   /// Runs `etcdctl` of release 3.5.

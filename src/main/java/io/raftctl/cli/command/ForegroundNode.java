@@ -3,8 +3,8 @@ package io.raftctl.cli.command;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.NodeLog;
 import io.raftctl.api.Problem;
-import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
@@ -16,12 +16,9 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
 import io.raftctl.statemachine.exec.ExecSettings;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +32,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
   /// @param log takes lines for the operator, on any thread
   /// @throws ClusterException if the node cannot start
   public static ForegroundNode start(
-      NodeSettings settings, @Nullable ExecSettings exec, Consumer<String> log, Report report)
+      NodeSettings settings, @Nullable ExecSettings exec, NodeLog log, Report report)
       throws ClusterException {
     HeapSizing.start();
     NodeServer server;
@@ -58,12 +55,6 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
         .filter(port -> !port.isLoopback())
         .map(Address::toString)
         .collect(Collectors.joining(" or "));
-  }
-
-  /// Writes a line to the log of a node, which is standard error.
-  public static void log(Console console, String id, String line) {
-    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-    console.err().append(now + " node " + id + ": " + line + "\n").flush();
   }
 
   /// The node's id, cluster, addresses and data directory, for `-o json`.

@@ -1,6 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
@@ -16,7 +17,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `node`: runs one node of a cluster until it is stopped.
@@ -53,8 +53,8 @@ public final class NodeCommand extends Subcommand {
   public ExitCode run(Report report) throws ClusterException {
     Console console = report.console();
     String id = options.id(console.env());
-    Consumer<String> log = line -> ForegroundNode.log(console, id, line);
-    NodeTls tls = options.tls(console.env(), console.directory(), log);
+    NodeLog log = options.log(console);
+    NodeTls tls = options.tls(console.env(), console.directory(), log::warn);
     if (tls != null && tls.mode() != NodeTls.Mode.ACCEPT) {
       TlsIdentity.useInProcess(tls.identity());
     }
@@ -65,11 +65,11 @@ public final class NodeCommand extends Subcommand {
     NodeServer server = node.server();
     String warning = warning(tls, List.of(server.listening(), server.http()));
     if (!warning.isEmpty() && !insecure) {
-      log.accept(warning);
+      log.warn(warning);
     }
     String other = otherHolder(tls, id, server.address());
     if (!other.isEmpty()) {
-      log.accept(other);
+      log.warn(other);
     }
     if (options.exitWithStdin()) {
       Thread.ofPlatform().daemon().name("stdin").start(() -> exitAtEndOf(console.in()));

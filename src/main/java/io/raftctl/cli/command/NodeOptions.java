@@ -1,6 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.api.Address;
+import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
@@ -112,6 +113,11 @@ final class NodeOptions {
           "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
       syntax.flag("--insecure", "Do not warn if the node listens to other hosts without TLS.");
+  private final OptionSpec logLevel =
+      syntax.option(
+          "--log-level", "LEVEL", ConsoleLog.Level.WORDS, "debug, info (default), warn or error.");
+  private final OptionSpec logFormat =
+      syntax.option("--log-format", "NAME", List.of("text", "json"), "text (default) or json.");
   private final OptionSpec readyFile =
       syntax.option("--ready-file", "FILE", "File to write once the node accepts requests.");
   // For a parent process that must not leave nodes behind. Users do not need it, so it is hidden.
@@ -141,6 +147,15 @@ final class NodeOptions {
 
   String id(Map<String, String> env) throws ClusterException {
     return value(id, env, "1", Function.identity());
+  }
+
+  ConsoleLog log(Console console) throws ClusterException {
+    Map<String, String> env = console.env();
+    return new ConsoleLog(
+        console,
+        id(env),
+        value(logLevel, env, "info", ConsoleLog.Level::parse),
+        value(logFormat, env, "text", it -> Options.oneOf(it, "text", "json")).equals("json"));
   }
 
   /// The use of TLS, or null.

@@ -1,7 +1,10 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
+import io.raftctl.cli.command.ConsoleLog;
 import io.raftctl.cli.command.ForegroundNode;
+import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Console;
@@ -57,19 +60,29 @@ public final class EtcdCommand extends Subcommand {
       return ExitCode.DONE;
     }
     String name = given.text("name", FlagSettings.NAME);
-    Consumer<String> log = line -> ForegroundNode.log(console, name, line);
-    notes.forEach(log);
+    NodeLog log =
+        new ConsoleLog(
+            console,
+            name,
+            given.parse(
+                "log-level",
+                "info",
+                it -> ConsoleLog.Level.parse(it.matches("panic|fatal") ? "error" : it)),
+            given
+                .parse("log-format", "console", it -> Options.oneOf(it, "json", "console"))
+                .equals("json"));
+    notes.forEach(log::warn);
     for (String variable : flags.unknownVariables(console.env())) {
-      log.accept("the variable " + variable + " is ignored, because etcd has no such setting");
+      log.warn("the variable " + variable + " is ignored, because etcd has no such setting");
     }
-    NodeSettings settings = FlagSettings.of(given, console.directory(), log);
+    NodeSettings settings = FlagSettings.of(given, console.directory(), log::warn);
     if (!settings.id().value().equals(name)) {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }
     ForegroundNode node = ForegroundNode.start(settings, null, log, report);
     String warning = warning(settings);
     if (!warning.isEmpty()) {
-      log.accept(warning);
+      log.warn(warning);
     }
     if (report.json()) {
       report.line(node.json());
@@ -85,7 +98,7 @@ public final class EtcdCommand extends Subcommand {
                     return; // Another node has refused it.
                   }
                   log.accept("ready to serve client requests at " + urls);
-                  notifySystemd(console.env().getOrDefault("NOTIFY_SOCKET", ""), log);
+                  notifySystemd(console.env().getOrDefault("NOTIFY_SOCKET", ""), log::warn);
                 },
                 Thread::startVirtualThread);
     return node.awaitFailure(

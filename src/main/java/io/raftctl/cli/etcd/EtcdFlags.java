@@ -36,6 +36,8 @@ final class EtcdFlags {
           "peer-trusted-ca-file",
           "peer-client-cert-auth",
           "tls-min-version",
+          "log-level",
+          "log-format",
           "auth-token-ttl",
           "version");
 
@@ -63,7 +65,6 @@ final class EtcdFlags {
           "logger",
           "log-output",
           "log-outputs",
-          "log-level",
           "debug",
           "log-package-levels",
           "discovery-fallback",
@@ -80,7 +81,6 @@ final class EtcdFlags {
           "client-key-file",
           "max-learners",
           "experimental-max-learners",
-          "log-format",
           "enable-log-rotation",
           "log-rotation-config-json",
           "raft-read-timeout",

@@ -1,5 +1,6 @@
 package io.raftctl.node.snapshot;
 
+import io.raftctl.api.NodeLog;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
@@ -48,11 +49,7 @@ public final class Snapshots {
   /// @param inbox takes inputs for the core, from any thread
   /// @param log takes lines for the operator, from any thread
   public record Environment(
-      Executor saving,
-      Executor moving,
-      Transport transport,
-      Consumer<Input> inbox,
-      Consumer<String> log) {}
+      Executor saving, Executor moving, Transport transport, Consumer<Input> inbox, NodeLog log) {}
 
   /// A requested snapshot that could not be written is tried again after this time: 15 s with the
   /// default heartbeat interval of 75 ms, which has 5 ticks.
@@ -303,7 +300,7 @@ public final class Snapshots {
     EntryId last = loaded.snapshot().last();
     received.put(last.index(), loaded.value());
     store.removeOld();
-    report("received " + name(snapshot) + " from node " + from);
+    report(environment.log, "received " + name(snapshot) + " from node " + from);
     reportReceived(from, last, loaded.value());
     reportHeld();
   }
@@ -327,7 +324,7 @@ public final class Snapshots {
   /// @param line has places for the snapshot and the peer
   private void announce(String line, Snapshot snapshot, NodeId peer) {
     if (!snapshot.equals(announced.put(peer, snapshot))) {
-      report(line.formatted(name(snapshot), peer));
+      report(environment.log, line.formatted(name(snapshot), peer));
     }
   }
 
@@ -335,11 +332,15 @@ public final class Snapshots {
     return "the snapshot at " + snapshot.last().index() + " (" + snapshot.bytes() + " bytes)";
   }
 
+  private void report(String problem) {
+    report(environment.log::warn, problem);
+  }
+
   /// Reports a line once, even if it occurs several times in a row.
-  private void report(String line) {
+  private void report(Consumer<String> log, String line) {
     if (!closed && !line.equals(reported)) {
       reported = line;
-      environment.log.accept(line);
+      log.accept(line);
     }
   }
 

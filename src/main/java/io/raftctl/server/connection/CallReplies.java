@@ -91,6 +91,17 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     return call.memory;
   }
 
+  private boolean isOfEtcd() {
+    return method.getFullMethodName().startsWith("etcdserverpb.");
+  }
+
+  /// Counts a request for the metrics.
+  void received(Object request) {
+    if (isOfEtcd()) {
+      call.connection().all.etcdReceivedBytes.add(length(request));
+    }
+  }
+
   private boolean isStream() {
     return !method.getType().serverSendsOneMessage();
   }
@@ -114,7 +125,11 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   @Override
   public void sendMessage(A message) {
     Object reply = message instanceof MessageView ? LazyMessage.ofReply(message) : message;
-    unsentBytes.addAndGet(MESSAGE_BYTES + length(reply));
+    long bytes = length(reply);
+    unsentBytes.addAndGet(MESSAGE_BYTES + bytes);
+    if (isOfEtcd()) {
+      call.connection().all.etcdSentBytes.add(bytes);
+    }
     add(reply, isStream());
   }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,12 @@ public final class Connections {
 
   /// The number of pieces of long replies that are sent before all sockets are served again.
   private static final int PIECES_PER_TURN = 8;
+
+  /// The bytes of the messages of etcd's services. Any thread may read them.
+  public final LongAdder etcdSentBytes = new LongAdder();
+
+  public final LongAdder etcdReceivedBytes = new LongAdder();
+  private final AtomicInteger openCount = new AtomicInteger();
 
   private final Budget budget;
   private final EventExecutor thread;
@@ -96,6 +104,7 @@ public final class Connections {
     Connection connection =
         new Connection(this, channel, ofOperators, mayUseTls ? TLS_BYTES : PLAIN_BYTES);
     open.add(connection);
+    openCount.set(open.size());
     if (!takeClientPlace(connection) && !takeGuestPlace(connection)) {
       connection.evict();
     }
@@ -150,6 +159,7 @@ public final class Connections {
 
   private void remove(Connection connection) {
     open.remove(connection);
+    openCount.set(open.size());
     move(connection, Place.NONE, null);
   }
 
@@ -181,6 +191,11 @@ public final class Connections {
     } else {
       idle.remove(connection);
     }
+  }
+
+  /// The number of open connections. Any thread may call.
+  public int openCount() {
+    return openCount.get();
   }
 
   Budget budget() {

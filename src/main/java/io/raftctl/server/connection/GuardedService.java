@@ -161,6 +161,9 @@ public final class GuardedService {
                 "cannot read this request of " + method + ": " + why),
             new Metadata());
       } else {
+        if (replies != null) {
+          replies.received(message);
+        }
         served.onMessage((Q) message);
       }
     }

@@ -21,7 +21,7 @@ public final class EtcdIds {
     this.memberId = ofMember(served.id());
   }
 
-  static long ofMember(NodeId node) {
+  public static long ofMember(NodeId node) {
     return CallHeaders.hash("member " + node.value());
   }
 

@@ -37,9 +37,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The methods that show and change the state of this node.
 ///
-/// @param quotaBytes as in [EtcdSettings]
+/// @param sizeBytesMax as in [EtcdSettings]
 public record MaintenanceMethods(
-    ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long quotaBytes) {
+    ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long sizeBytesMax) {
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(4);
 
   /// A defragmentation has nothing to do: a node needs no more room than its keys and its log take.
@@ -73,7 +73,7 @@ public record MaintenanceMethods(
             .setVersion(EtcdSettings.VERSION)
             .setStorageVersion(EtcdSettings.CLUSTER_VERSION)
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
-            .setDbSizeQuota(Math.min(quotaBytes, Runtime.getRuntime().maxMemory() / 3 * 2))
+            .setDbSizeQuota(sizeBytesMax)
             .setDbSize(keys.bytes())
             .setDbSizeInUse(keys.bytes())
             .setRaftIndex(now.commitIndex())

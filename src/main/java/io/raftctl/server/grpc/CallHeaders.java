@@ -14,6 +14,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
 import io.raftctl.transport.grpc.ShownCertificate;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -57,16 +58,19 @@ public final class CallHeaders {
 
   static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
     SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    boolean isLocal =
+    InetAddress address =
         call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress peer
-            && peer.getAddress().isLoopbackAddress();
+            ? peer.getAddress()
+            : null;
+    boolean isLocal = address != null && address.isLoopbackAddress();
     byte[] user = headers.get(USER);
     return new Credentials(
         ShownCertificate.name(session),
         Credentials.token(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION)),
         false,
         session != null || isLocal,
-        user == null ? null : new String(user, UTF_8));
+        user == null ? null : new String(user, UTF_8),
+        address);
   }
 
   /// Whether the client is one of etcd 3.5 or later.

@@ -11,6 +11,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.server.connection.GuardedService;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves [RpcMethod]s on one port: it makes a [Caller] from the headers of each call, and a status
 /// from each problem.
-public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) {
+public record GrpcEntrance(
+    AccessControl access, LeaderRequirement requirement, RequestReports reports) {
   /// The services of the methods. gRPC answers their other methods with `UNIMPLEMENTED`.
   public List<ServerServiceDefinition> bind(List<RpcMethod<?, ?>> methods, Entrance entrance) {
     Map<String, List<RpcMethod<?, ?>>> services = new LinkedHashMap<>();
@@ -70,7 +72,7 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
                 var _ = access.admitWithoutUser(client, Entrance.RAFTCTL);
               }
             } catch (RequestException refusal) {
-              new Replies<>(call, Entrance.RAFTCTL, headers).end(refusal);
+              new Replies<>(call, Entrance.RAFTCTL, headers, null).end(refusal);
               return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);
@@ -86,11 +88,12 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
 
   private <Q, A> ServerCall.Listener<Q> start(
       RpcMethod<Q, A> method, Entrance entrance, ServerCall<Q, A> call, Metadata headers) {
-    Replies<A> replies = new Replies<>(call, entrance, headers);
+    Credentials client = CallHeaders.credentials(call, headers);
+    RequestReports.Running report = method.begin(reports, client);
+    Replies<A> replies = new Replies<>(call, entrance, headers, report);
     try {
-      Credentials client = CallHeaders.credentials(call, headers);
       Caller caller =
-          CallHeaders.read(method.admit(access, client, entrance), headers)
+          CallHeaders.read(report.admitted(method.admit(access, client, entrance)), headers)
               .withMemory(GuardedService.memoryOf(call));
       boolean needsLeader = CallHeaders.requiresLeader(headers);
       if (needsLeader) {
@@ -165,10 +168,16 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
     private final ServerCall<?, A> call;
     private final Entrance entrance;
     private final Metadata headers;
+    private final RequestReports.@Nullable Running report;
     private boolean hasHeaders;
     private volatile boolean hasEnded;
 
-    Replies(ServerCall<?, A> call, Entrance entrance, Metadata headers) {
+    Replies(
+        ServerCall<?, A> call,
+        Entrance entrance,
+        Metadata headers,
+        RequestReports.@Nullable Running report) {
+      this.report = report;
       this.call = call;
       this.headers = headers;
       this.entrance = entrance;
@@ -203,17 +212,26 @@ public record GrpcEntrance(AccessControl access, LeaderRequirement requirement) 
       }
       hasEnded = true;
       if (failure == null) {
+        report(Status.Code.OK, null);
         call.close(Status.OK, new Metadata());
       } else {
         StatusRuntimeException error =
             GrpcProblems.encode(failure, entrance, CallHeaders.isRecentEtcd(headers));
+        report(error.getStatus().getCode(), failure);
         call.close(
             error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
       }
     }
 
+    private void report(Status.Code code, @Nullable Throwable failure) {
+      if (report != null) {
+        report.end(GrpcProblems.label(code), failure);
+      }
+    }
+
     synchronized void abandon() {
       hasEnded = true;
+      report(Status.Code.CANCELLED, null);
     }
   }
 }

@@ -11,7 +11,10 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.NodeRefusal;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Converts problems to statuses of gRPC, and the statuses of other nodes back.
 public final class GrpcProblems {
@@ -46,6 +49,18 @@ public final class GrpcProblems {
     StatusRuntimeException error = NodeRefusal.refusal(status, problem.code().text());
     Objects.requireNonNull(error.getTrailers()).put(HINT, problem.hint().getBytes(UTF_8));
     return error;
+  }
+
+  /// The code as the metrics of etcd name it, such as `NotFound`.
+  public static String label(Status.Code code) {
+    return switch (code) {
+      case OK -> "OK";
+      case CANCELLED -> "Canceled";
+      default ->
+          Stream.of(code.name().split("_"))
+              .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+              .collect(Collectors.joining());
+    };
   }
 
   /// An error of etcd. Its clients recognize it by the code and the text.

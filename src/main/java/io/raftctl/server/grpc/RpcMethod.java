@@ -5,6 +5,7 @@ import com.google.protobuf.TextFormat;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
@@ -123,6 +124,17 @@ public record RpcMethod<Q, A>(
     return role == null
         ? access.admitWithoutUser(client, entrance)
         : access.admit(client, role, entrance);
+  }
+
+  public RequestReports.Running begin(RequestReports reports, Credentials client) {
+    String type =
+        switch (descriptor.getType()) {
+          case UNARY, UNKNOWN -> "unary";
+          case CLIENT_STREAMING -> "client_stream";
+          case SERVER_STREAMING -> "server_stream";
+          case BIDI_STREAMING -> "bidi_stream";
+        };
+    return reports.begin(name(), type, client);
   }
 
   /// Logs a call if it is an act of an operator.

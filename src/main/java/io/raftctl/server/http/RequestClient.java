@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.raftctl.service.Credentials;
 import io.raftctl.transport.grpc.ShownCertificate;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,16 +32,17 @@ final class RequestClient {
 
   static Credentials of(Channel connection, HttpHeaders headers) {
     SSLSession session = PortTls.session(connection.pipeline());
-    boolean isLocal =
-        connection.remoteAddress() instanceof InetSocketAddress peer
-            && peer.getAddress().isLoopbackAddress();
+    InetAddress address =
+        connection.remoteAddress() instanceof InetSocketAddress peer ? peer.getAddress() : null;
+    boolean isLocal = address != null && address.isLoopbackAddress();
     String token = Credentials.token(headers.get(HttpHeaderNames.AUTHORIZATION));
     return new Credentials(
         ShownCertificate.name(session),
         token == null ? cookie(headers) : token,
         token == null,
         session != null || isLocal,
-        null);
+        null,
+        address);
   }
 
   private static @Nullable String cookie(HttpHeaders headers) {

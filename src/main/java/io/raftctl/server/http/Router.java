@@ -1,6 +1,7 @@
 package io.raftctl.server.http;
 
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
@@ -21,12 +22,18 @@ public final class Router implements Routes {
   private final Map<String, Route> exact = new HashMap<>();
   private final List<Route> prefixes = new ArrayList<>();
   private final AccessControl access;
+  private final RequestReports reports;
   private final Supplier<List<String>> hosts;
   private final Route unknown;
 
   /// @param table its last route takes the requests that no other one does
   /// @param hosts the hosts of the nodes, whose pages are not foreign ([RequestOrigin])
-  public Router(List<Route> table, AccessControl access, Supplier<List<String>> hosts) {
+  public Router(
+      List<Route> table,
+      AccessControl access,
+      Supplier<List<String>> hosts,
+      RequestReports reports) {
+    this.reports = reports;
     this.access = access;
     this.hosts = hosts;
     this.unknown = table.getLast();
@@ -73,22 +80,24 @@ public final class Router implements Routes {
 
   @Override
   public @Nullable RouteResponse refuseHead(RouteRequest head) {
+    Route route = find(head);
     try {
-      var _ = admit(find(head), head);
+      var _ = admit(route, head);
       return null;
     } catch (RequestException refusal) {
-      return HttpProblems.json(refusal);
+      return ended(begin(route, head), HttpProblems.json(refusal), refusal);
     }
   }
 
   @Override
   public void handle(RouteRequest request, Consumer<RouteResponse> done) {
     Route route = find(request);
+    RequestReports.Running report = begin(route, request);
     Caller caller;
     try {
-      caller = admit(route, request).withMemory(request.memory());
+      caller = report.admitted(admit(route, request)).withMemory(request.memory());
     } catch (RequestException refusal) {
-      done.accept(HttpProblems.json(refusal));
+      done.accept(ended(report, HttpProblems.json(refusal), refusal));
       return;
     }
     var _ =
@@ -98,10 +107,21 @@ public final class Router implements Routes {
                   if (route.traits().contains(Route.Trait.WAITS)) {
                     caller.checkAgain();
                   }
-                  return answer.whileAllowed(caller::checkAgain);
+                  return ended(report, answer.whileAllowed(caller::checkAgain), null);
                 })
-            .exceptionally(failure -> problem(route, RequestException.of(failure)))
+            .exceptionally(
+                failure -> ended(report, problem(route, RequestException.of(failure)), failure))
             .thenAccept(done);
+  }
+
+  private RequestReports.Running begin(Route route, RouteRequest request) {
+    return reports.begin(route.pattern().replace("* /", "/"), "", request.client());
+  }
+
+  private static RouteResponse ended(
+      RequestReports.Running report, RouteResponse response, @Nullable Throwable failure) {
+    report.end(Integer.toString(response.status()), failure);
+    return response;
   }
 
   private CompletableFuture<RouteResponse> call(Route route, RouteRequest request, Caller caller) {

@@ -16,7 +16,6 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.Refusal;
-import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserRefusal;
 import io.raftctl.statemachine.access.UserTable;
@@ -62,7 +61,7 @@ public final class UserService {
         KEY_INTERVAL,
         () -> {
           UserTable users = node.access().users();
-          if (users.isEnabled() && users.loginKey().isEmpty() && node.status().leads()) {
+          if (users.lacksLoginKey() && node.status().leads()) {
             UserChange key = new UserChange(UserChange.Kind.AUTH_KEY, "", newLoginKey());
             commands.submit(Caller.NODE, key, _ -> {});
           }
@@ -87,27 +86,48 @@ public final class UserService {
         null);
   }
 
+  /// Waits until the first leader of a restored cluster has written the key.
+  private CompletableFuture<UserTable> withLoginKey(Caller caller) {
+    return leader.read(
+        caller,
+        (_, result, failed) -> {
+          UserTable users = node.access().users();
+          if (users.lacksLoginKey()) {
+            failed.accept(new Answer.Unavailable("there is no key for logins yet"));
+          } else {
+            result.complete(users);
+          }
+        },
+        null);
+  }
+
   /// Checks a password, and returns a token for its user.
   public String logIn(Caller caller, String name, String password) throws InterruptedException {
     UserTable users = Blocking.await(current(caller));
+    if (users.lacksLoginKey()) {
+      users = Blocking.await(withLoginKey(caller));
+    }
     if (!users.isEnabled()) {
       throw Refusal.AUTH_OFF.exception();
-    }
-    if (users.loginKey().isEmpty()) {
-      throw new RequestException(
-          ErrorCode.UNAVAILABLE, "this node has no key for logins yet", "try again");
     }
     UserTable.User user = users.users().get(name);
     String hash = user == null ? UserTable.User.NO_PASSWORD : user.hash();
     CompletableFuture<Boolean> check = passwords.matches(hash, password);
     try {
       if (!Blocking.await(check)) {
-        throw Refusal.WRONG_PASSWORD.exception();
+        throw Refusal.WRONG_PASSWORD.explainedAs(
+            ErrorCode.DENIED,
+            user == null ? "there is no such user" : "wrong password of user " + printable(name),
+            "");
       }
     } finally {
       check.cancel(false);
     }
     return logins.issue(users, name, hash);
+  }
+
+  private static String printable(String text) {
+    return text.replaceAll("\\p{Cntrl}", "?");
   }
 
   public CompletableFuture<String> hash(String password) {
@@ -127,10 +147,7 @@ public final class UserService {
   public <A> CompletableFuture<A> change(
       Caller caller, UserChange change, Supplier<A> reply, LeaderForwarder.Remote<A> remote) {
     if (caller.entrance() != Entrance.PASSED_ON) {
-      log.accept(
-          caller.permissions().holder()
-              + " requests "
-              + change.description().replaceAll("\\p{Cntrl}", "?"));
+      log.accept(caller.permissions().holder() + " requests " + printable(change.description()));
     }
     return leader.write(
         caller.withWriteId(null),

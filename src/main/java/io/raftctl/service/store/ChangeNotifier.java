@@ -93,6 +93,10 @@ public final class ChangeNotifier {
     watched.add(keys, listener);
   }
 
+  synchronized int watchCount() {
+    return watched.size();
+  }
+
   public synchronized void remove(KeyRange keys, Listener listener) {
     watched.remove(keys, listener);
     isWatched = !watched.isEmpty();

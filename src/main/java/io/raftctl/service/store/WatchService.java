@@ -41,6 +41,11 @@ public final class WatchService {
             store, background, (task, pause) -> new RepeatedTask(background, task, pause)::request);
   }
 
+  /// The number of watches at this node.
+  public int count() {
+    return notifier.watchCount();
+  }
+
   /// Opens a stream for any number of watches.
   public RequestStream<WatchRequest> open(Caller caller, ReplyStream<WatchReply> client) {
     admission.checkVoter(caller);

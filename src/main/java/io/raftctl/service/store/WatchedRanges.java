@@ -24,6 +24,12 @@ final class WatchedRanges<W> {
   /// The watched ranges that are neither keys nor prefixes.
   private final Set<KeyRange> others = new LinkedHashSet<>();
 
+  private int size;
+
+  int size() {
+    return size;
+  }
+
   boolean isEmpty() {
     return all.isEmpty();
   }
@@ -39,12 +45,16 @@ final class WatchedRanges<W> {
         others.add(keys);
       }
     }
-    same.add(watch);
+    size += same.add(watch) ? 1 : 0;
   }
 
   void remove(KeyRange keys, W watch) {
     Set<W> same = all.get(keys);
-    if (same == null || !same.remove(watch) || !same.isEmpty()) {
+    if (same == null || !same.remove(watch)) {
+      return;
+    }
+    size--;
+    if (!same.isEmpty()) {
       return;
     }
     all.remove(keys);

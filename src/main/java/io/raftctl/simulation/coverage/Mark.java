@@ -91,6 +91,12 @@ public enum Mark {
   LOCK_WON,
   /// The key of a lock is gone, and its holder has not noticed that yet.
   LOCK_TAKEN_AWAY,
+  /// A user sends requests after the loss of the permission.
+  USER_REVOKED,
+
+  /// A leader compacts the history because its memory is short.
+  MEMORY_COMPACTED,
+
   /// A node passes a request on to the leader.
   REQUEST_PASSED_ON,
   /// A request waits for the budget of a node, or a stream is refused.

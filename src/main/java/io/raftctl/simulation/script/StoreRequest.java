@@ -19,7 +19,13 @@ public enum StoreRequest {
   LEASE,
   /// Lets three clients ask for a lock. Another client may delete their keys or revoke their
   /// leases.
-  LOCK;
+  LOCK,
+
+  /// Turns Auth on, lets a user write, revokes the permission, and lets the user try all nodes.
+  USER,
+
+  /// From now on, leaders keep the history until their memory is short, which is soon.
+  HISTORY;
 
   /// The word for it in a script.
   String word() {

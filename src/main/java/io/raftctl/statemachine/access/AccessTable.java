@@ -47,6 +47,11 @@ public record AccessTable(long changedAt, TreePMap<String, AccessToken> byId, Us
     }
   }
 
+  /// This table, or a copy from before the start of the node if that is newer.
+  public AccessTable orNewer(AccessTable copy) {
+    return changedAt >= copy.changedAt ? this : copy;
+  }
+
   /// The same table without the key of logins, as a backup has it.
   public AccessTable withoutLogins() {
     return new AccessTable(changedAt, byId, users.withLoginKey(""));

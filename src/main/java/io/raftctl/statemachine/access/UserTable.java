@@ -59,7 +59,7 @@ public record UserTable(
     return switch (change.kind()) {
       case AUTH_ENABLE -> enable(value);
       case AUTH_DISABLE -> isEnabled ? new UserTable(false, revision + 1, "", users, roles) : this;
-      case AUTH_KEY -> isEnabled && loginKey.isEmpty() ? withLoginKey(value) : this;
+      case AUTH_KEY -> lacksLoginKey() ? withLoginKey(value) : this;
       case USER_ADD -> addUser(name, value);
       case USER_DELETE -> deleteUser(name);
       case USER_PASSWD -> changePassword(name, value);
@@ -79,6 +79,10 @@ public record UserTable(
     UserRefusal.ROOT_MISSING.unless(users.containsKey(ROOT));
     UserRefusal.ROOT_WITHOUT_ROLE.unless(user(ROOT).roles().contains(ROOT));
     return new UserTable(true, revision, key, users, roles);
+  }
+
+  public boolean lacksLoginKey() {
+    return isEnabled && loginKey.isEmpty();
   }
 
   public UserTable withLoginKey(String key) {

@@ -186,6 +186,7 @@ final class PeerLane {
 
   /// Fails because the peer cannot be reached at this address.
   private void lose(Address tried, String reason) {
+    transport.traffic().of(peer).failures().increment();
     contact.failed(tried, reason, System.nanoTime());
     fail(backoffMillis);
   }
@@ -365,7 +366,9 @@ final class PeerLane {
           transport.introduce(batch);
           introduced = true;
         }
-        requests.onNext(asking(batch).build());
+        PeerBatch whole = asking(batch).build();
+        transport.traffic().of(peer).sentBytes().add(whole.getSerializedSize());
+        requests.onNext(whole);
       }
       if (stuckNanos == 0 && !outbox.isEmpty()) {
         stuckNanos = System.nanoTime();
@@ -398,6 +401,7 @@ final class PeerLane {
         if (times) {
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
           transport.traffic().roundTrips.add(peer, time);
+          transport.traffic().of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
         answered++;

@@ -140,6 +140,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         refuse(status, batch, refusal.why());
         return;
       }
+      traffic.of(from).receivedBytes().add(batch.getSerializedSize());
       try {
         List<Message> messages = decode(batch);
         long sender = incarnation;

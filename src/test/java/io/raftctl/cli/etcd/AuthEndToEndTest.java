@@ -114,7 +114,9 @@ class AuthEndToEndTest {
       assertThat(run.err()).hasLineCount(1);
     }
     own("get app/c --user ann:open").assertExit(2);
-    assertThat(own("log" + root).out()).contains("user grant-role ann app").doesNotContain("$2a$");
+    assertThat(own("log --all" + root).out())
+        .contains("user grant-role ann app")
+        .doesNotContain("$2a$");
     assertThat(members.log(1) + members.log(2) + members.log(3))
         .contains("requests auth enable")
         .doesNotContain("secret");
@@ -174,7 +176,9 @@ class AuthEndToEndTest {
         ProcessRun.Order.of(folder, "sh", "-c", login)
             .run()
             .out()
+            .strip()
             .replaceAll(".*\"token\":\"|\"}", "");
+    assertThat(token).matches("login[.0-9a-f]+");
     String header = "-H 'Authorization: " + token + "'";
     assertThat(status(members.client(4), "/kv/app/d", header)).isEqualTo("200");
     own("snapshot save backup --user root --password-file root").assertExit(0);

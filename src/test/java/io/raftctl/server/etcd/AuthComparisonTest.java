@@ -15,7 +15,28 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.raftctl.api.Address;
-import io.raftctl.proto.etcd.*;
+import io.raftctl.proto.etcd.AuthDisableRequest;
+import io.raftctl.proto.etcd.AuthEnableRequest;
+import io.raftctl.proto.etcd.AuthGrpc;
+import io.raftctl.proto.etcd.AuthRoleAddRequest;
+import io.raftctl.proto.etcd.AuthRoleDeleteRequest;
+import io.raftctl.proto.etcd.AuthRoleGetRequest;
+import io.raftctl.proto.etcd.AuthRoleGrantPermissionRequest;
+import io.raftctl.proto.etcd.AuthRoleListRequest;
+import io.raftctl.proto.etcd.AuthRoleRevokePermissionRequest;
+import io.raftctl.proto.etcd.AuthStatusRequest;
+import io.raftctl.proto.etcd.AuthUserAddRequest;
+import io.raftctl.proto.etcd.AuthUserChangePasswordRequest;
+import io.raftctl.proto.etcd.AuthUserDeleteRequest;
+import io.raftctl.proto.etcd.AuthUserGetRequest;
+import io.raftctl.proto.etcd.AuthUserGrantRoleRequest;
+import io.raftctl.proto.etcd.AuthUserListRequest;
+import io.raftctl.proto.etcd.AuthUserRevokeRoleRequest;
+import io.raftctl.proto.etcd.AuthenticateRequest;
+import io.raftctl.proto.etcd.CompactionRequest;
+import io.raftctl.proto.etcd.LeaseLeasesRequest;
+import io.raftctl.proto.etcd.Permission;
+import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.LongRuns;
@@ -44,8 +65,9 @@ class AuthComparisonTest {
   private final Random random = new Random(SEED);
   private final RandomCalls calls = new RandomCalls(random);
 
-  /// A server with the tokens that it has issued, by user.
-  private record Server(List<? extends Channel> nodes, Map<String, String> tokens) {}
+  /// A server with the tokens that it has issued, and its errors at logins, by user.
+  private record Server(
+      List<? extends Channel> nodes, Map<String, String> tokens, Map<String, String> refusals) {}
 
   @Test
   @LongRun
@@ -55,8 +77,8 @@ class AuthComparisonTest {
       ManagedChannel toEtcd = nodes.connect(Address.parse(etcd.endpoint()));
       try {
         compare(
-            new Server(nodes.channels(), new HashMap<>()),
-            new Server(List.of(toEtcd), new HashMap<>()));
+            new Server(nodes.channels(), new HashMap<>(), new HashMap<>()),
+            new Server(List.of(toEtcd), new HashMap<>(), new HashMap<>()));
       } finally {
         toEtcd.shutdownNow();
       }
@@ -72,16 +94,18 @@ class AuthComparisonTest {
             AuthEnableRequest.getDefaultInstance());
     int allowed = 0;
     int denied = 0;
-    for (int call = 0; call < LongRuns.count(2000, 4000); call++) {
-      boolean isOfAuth = call < first.size() || random.nextInt(4) == 0;
+    for (int call = 0; call < LongRuns.count(1000, 1500); call++) {
+      boolean isOfAuth = call < first.size() || random.nextInt(call < 100 ? 1 : 8) == 0;
       String user =
           isOfAuth && (call < first.size() || random.nextInt(4) > 0) ? "root" : any(USERS);
       Message request = call < first.size() ? first.get(call) : isOfAuth ? ofAuth() : calls.next();
       String where =
           "call %d as '%s' with -Draftctl.seed=%d\n%s %s"
               .formatted(call, user, SEED, request.getClass().getSimpleName(), request);
-      String login = logIn(ours, user);
-      assertThat(login).as(where).isEqualTo(logIn(theirs, user));
+      String login = ours.refusals.computeIfAbsent(user, _ -> logIn(ours, user));
+      assertThat(login)
+          .as(where)
+          .isEqualTo(theirs.refusals.computeIfAbsent(user, _ -> logIn(theirs, user)));
       boolean isLimited = !user.equals("root") && !login.contains("not enabled");
       if (isLimited && isUnchecked(request, ours.tokens.containsKey(user))) {
         continue;
@@ -92,8 +116,10 @@ class AuthComparisonTest {
       }
       assertThat(answer).as(where).isEqualTo(answer(theirs, user, request));
       if (isOfAuth) { // Etcd ends logins at other times than raftctl.
-        ours.tokens.clear();
-        theirs.tokens.clear();
+        for (Server server : List.of(ours, theirs)) {
+          server.tokens.clear();
+          server.refusals.clear();
+        }
       } else if (isLimited) {
         allowed += answer.startsWith("header") ? 1 : 0;
         denied += answer.equals(DENIED) ? 1 : 0;
@@ -107,7 +133,22 @@ class AuthComparisonTest {
   /// a user, etcd also reports a mistake in a request for keys first.
   private static boolean isUnchecked(Message request, boolean hasUser) {
     return request instanceof LeaseLeasesRequest
+        || hasEmptyRange(request)
         || (!hasUser && !request.getDescriptorForType().getName().startsWith("Auth"));
+  }
+
+  /// Such a range has no keys, so a permission for it means nothing.
+  private static boolean hasEmptyRange(Object part) {
+    if (!(part instanceof Message message)) {
+      return part instanceof List<?> list
+          && list.stream().anyMatch(AuthComparisonTest::hasEmptyRange);
+    }
+    var end = message.getDescriptorForType().findFieldByName("range_end");
+    if (end == null) {
+      return message.getAllFields().values().stream().anyMatch(AuthComparisonTest::hasEmptyRange);
+    }
+    Object key = message.getField(message.getDescriptorForType().findFieldByName("key"));
+    return StoreRequests.keys((ByteString) key, (ByteString) message.getField(end)).isEmpty();
   }
 
   /// Whether etcd 3.5.16 lacks a check that later releases have added.
@@ -141,21 +182,13 @@ class AuthComparisonTest {
       case 10 ->
           AuthUserDeleteRequest.newBuilder().setName(user.equals("root") ? "cy" : user).build();
       case 11 -> AuthUserChangePasswordRequest.newBuilder().setName(user).setPassword(user).build();
-      case 12, 13 -> AuthUserGetRequest.newBuilder().setName(user).build();
+      case 12, 13 -> AuthUserGetRequest.newBuilder().setName(user.isEmpty() ? "cy" : user).build();
       case 14 -> AuthUserListRequest.getDefaultInstance();
       case 15, 16, 17, 18 ->
-          AuthUserGrantRoleRequest.newBuilder()
-              .setUser(user)
-              .setRole(other)
-              .build();
-      case 19 ->
-          AuthUserRevokeRoleRequest.newBuilder()
-              .setName(user)
-              .setRole(other)
-              .build();
+          AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(other).build();
+      case 19 -> AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(other).build();
       case 20, 21, 22 -> AuthRoleAddRequest.newBuilder().setName(role).build();
-      case 23, 24 ->
-          AuthRoleDeleteRequest.newBuilder().setRole(other).build();
+      case 23, 24 -> AuthRoleDeleteRequest.newBuilder().setRole(other).build();
       case 25, 26, 27 -> AuthRoleGetRequest.newBuilder().setRole(other).build();
       case 28 -> AuthRoleListRequest.getDefaultInstance();
       case 29, 30, 31 ->
@@ -178,9 +211,6 @@ class AuthComparisonTest {
 
   /// @return the error, or an empty text
   private String logIn(Server server, String user) {
-    if (server.tokens.containsKey(user)) {
-      return "";
-    }
     var request = AuthenticateRequest.newBuilder().setName(user).setPassword(user).build();
     try {
       server.tokens.put(

@@ -508,7 +508,10 @@ class OneNodeTest {
 
   /// Sends a request in JSON.
   private RouteResponse answer(Credentials client, String path, String body) throws Exception {
-    return new JsonGateway(one.services.etcdMethods(), TestAccess.of(one.node, false, _ -> {}))
+    return new JsonGateway(
+            one.services.etcdMethods(),
+            TestAccess.of(one.node, false, _ -> {}),
+            one.services.reports())
         .answer(request("POST", path, Map.of(), client, body), Caller.NODE)
         .get(30, TimeUnit.SECONDS);
   }

@@ -12,6 +12,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
@@ -94,7 +95,7 @@ class RouterTest {
             .table();
     AccessControl access = TestAccess.of(node, true, _ -> {});
     Login login = new Login(access, () -> HttpProblems.line(200, "the page"));
-    routes = new Router(table(login), access, List::of);
+    routes = new Router(table(login), access, List::of, new RequestReports(_ -> {}));
   }
 
   @AfterEach

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.server.http.HttpProblems;
@@ -78,8 +79,10 @@ public final class JsonGateway {
 
   private final Map<String, RpcMethod<?, ?>> methods = new HashMap<>();
   private final AccessControl access;
+  private final RequestReports reports;
 
-  public JsonGateway(List<RpcMethod<?, ?>> methods, AccessControl access) {
+  public JsonGateway(List<RpcMethod<?, ?>> methods, AccessControl access, RequestReports reports) {
+    this.reports = reports;
     this.access = access;
     methods.forEach(method -> this.methods.put(method.name(), method));
   }
@@ -105,25 +108,32 @@ public final class JsonGateway {
     RpcMethod<Q, A> method = (RpcMethod<Q, A>) untyped;
     MethodDescriptor<Q, A> description = method.descriptor();
     Q empty = ((PrototypeMarshaller<Q>) description.getRequestMarshaller()).getMessagePrototype();
+    RequestReports.Running report = method.begin(reports, request.client());
     Caller caller;
     List<Q> messages;
     try {
-      caller = method.admit(access, request.client(), Entrance.HTTP).withMemory(request.memory());
+      caller =
+          report
+              .admitted(method.admit(access, request.client(), Entrance.HTTP))
+              .withMemory(request.memory());
       messages = JsonMessages.parse(request.body(), Objects.requireNonNull(empty));
     } catch (RequestException refusal) {
       Status denied =
           refusal.code() == ErrorCode.DENIED && refusal.refusal() == null
               ? Status.PERMISSION_DENIED.withDescription(refusal.message())
               : GrpcProblems.encode(refusal, Entrance.HTTP).getStatus();
+      report.end(GrpcProblems.label(denied.getCode()), refusal);
       return CompletableFuture.completedFuture(JsonErrors.response(denied));
     } catch (StatusRuntimeException unreadable) {
+      report.end(GrpcProblems.label(unreadable.getStatus().getCode()), null);
       return CompletableFuture.completedFuture(JsonErrors.response(unreadable.getStatus()));
     }
     if (description.getType().clientSendsOneMessage()) {
       messages = List.of(messages.isEmpty() ? empty : messages.getFirst());
       method.logAct(access, request.client(), caller, messages.getFirst());
     }
-    JsonReplies<A> replies = new JsonReplies<>(!description.getType().serverSendsOneMessage());
+    JsonReplies<A> replies =
+        new JsonReplies<>(!description.getType().serverSendsOneMessage(), report);
     CompletableFuture<RouteResponse> response = replies.call(method, caller, messages);
     request.onDisconnect().accept(replies::cancel);
     return response;

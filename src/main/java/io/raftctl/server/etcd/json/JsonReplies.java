@@ -3,6 +3,7 @@ package io.raftctl.server.etcd.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.server.http.ResponseBody;
@@ -37,6 +38,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
   private static final Line END = _ -> {};
 
   private final boolean isStream;
+  private final RequestReports.Running report;
   private final CompletableFuture<RouteResponse> response = new CompletableFuture<>();
 
   /// The lines that are not sent yet, and [#END].
@@ -49,7 +51,8 @@ final class JsonReplies<A> implements ReplyStream<A> {
   private final AtomicInteger longLines = new AtomicInteger();
 
   /// @param isStream whether the method may send several replies
-  JsonReplies(boolean isStream) {
+  JsonReplies(boolean isStream, RequestReports.Running report) {
+    this.report = report;
     this.isStream = isStream;
   }
 
@@ -68,6 +71,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
 
   /// Tells the method that the client is gone.
   void cancel() {
+    report.end(GrpcProblems.label(Status.Code.CANCELLED), null);
     hasEnded = true;
     lines.add(END);
     RequestStream<?> opened = requests;
@@ -107,6 +111,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
     hasEnded = true;
     Status status =
         failure == null ? Status.OK : GrpcProblems.encode(failure, Entrance.HTTP).getStatus();
+    report.end(GrpcProblems.label(status.getCode()), failure);
     if (isStream) {
       if (failure != null) {
         lines.add(body -> body.write(JsonErrors.line(status).getBytes(UTF_8)));

@@ -1,0 +1,25 @@
+package io.raftctl.api;
+
+import java.util.function.Consumer;
+
+/// Takes the lines for the operator of a node, on any thread. [#accept] takes those of the level
+/// `info`. A log without levels takes warnings and errors there too.
+@FunctionalInterface
+public interface NodeLog extends Consumer<String> {
+  /// The node has stopped itself.
+  default void error(String line) {
+    accept(line);
+  }
+
+  /// Something does not work, or a client was refused.
+  default void warn(String line) {
+    accept(line);
+  }
+
+  default void debug(String line) {}
+
+  /// Whether a line for [#debug] is worth making.
+  default boolean showsDebug() {
+    return false;
+  }
+}

@@ -1,0 +1,75 @@
+package io.raftctl.cli.command;
+
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.NodeLog;
+import io.raftctl.cli.terminal.Console;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+
+/// The log of a node on standard error, as text or as one object of JSON a line.
+///
+/// @param lowest lines of a lower level are left out
+public record ConsoleLog(Console console, String node, Level lowest, boolean isJson)
+    implements NodeLog {
+  /// The levels, from the lowest one.
+  public enum Level {
+    DEBUG,
+    INFO,
+    WARN,
+    ERROR;
+
+    static final List<String> WORDS = List.of("debug", "info", "warn", "error");
+
+    /// @throws IllegalArgumentException if there is no such level
+    public static Level parse(String word) {
+      return valueOf(Options.oneOf(word, WORDS.toArray(String[]::new)).toUpperCase(Locale.ROOT));
+    }
+  }
+
+  @Override
+  public void error(String line) {
+    write(Level.ERROR, line);
+  }
+
+  @Override
+  public void warn(String line) {
+    write(Level.WARN, line);
+  }
+
+  @Override
+  public void accept(String line) {
+    write(Level.INFO, line);
+  }
+
+  @Override
+  public void debug(String line) {
+    write(Level.DEBUG, line);
+  }
+
+  @Override
+  public boolean showsDebug() {
+    return lowest == Level.DEBUG;
+  }
+
+  private void write(Level level, String line) {
+    if (level.compareTo(lowest) < 0) {
+      return;
+    }
+    String time = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
+    String word = level.name().toLowerCase(Locale.ROOT);
+    String text =
+        isJson
+            ? JsonWriter.string()
+                .object()
+                .value("level", word)
+                .value("ts", time)
+                .value("node", node)
+                .value("msg", line)
+                .end()
+                .done()
+            : time + " " + word + " node " + node + ": " + line;
+    console.err().append(text + "\n").flush();
+  }
+}

@@ -1,0 +1,100 @@
+package io.raftctl.server.connection;
+
+import io.raftctl.api.Latencies;
+import io.raftctl.api.NodeLog;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.RequestException;
+import io.raftctl.transport.grpc.RateLimitedLog;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// Counts and times the requests of all ports, and logs those that are denied. Any thread may call.
+public final class RequestReports {
+  /// The most different lines about denied requests in ten seconds.
+  private static final int DENIALS_MAX = 10;
+
+  private final NodeLog log;
+  private final RateLimitedLog denials;
+  private final Map<String, Kind> kinds = new ConcurrentHashMap<>();
+
+  /// A method of gRPC or a route, with its requests since the start.
+  ///
+  /// @param type the type of a method as etcd's metrics name it, such as `unary`; empty for a route
+  /// @param ended the number of requests by their status: a code of gRPC such as `NotFound`, or one
+  ///   of HTTP
+  /// @param times of the requests that are no streams
+  public record Kind(
+      String name, String type, LongAdder started, Map<String, LongAdder> ended, Latencies times) {
+    public boolean isStream() {
+      return type.endsWith("stream");
+    }
+  }
+
+  public RequestReports(NodeLog log) {
+    this.log = log;
+    this.denials = new RateLimitedLog(log::warn, DENIALS_MAX);
+  }
+
+  public Collection<Kind> kinds() {
+    return kinds.values();
+  }
+
+  /// @param name from a table of methods or routes, so that clients cannot add kinds
+  public Running begin(String name, String type, Credentials client) {
+    Kind kind =
+        kinds.computeIfAbsent(
+            name,
+            _ -> new Kind(name, type, new LongAdder(), new ConcurrentHashMap<>(), new Latencies()));
+    kind.started.increment();
+    return new Running(kind, client);
+  }
+
+  /// One request.
+  public final class Running {
+    private final Kind kind;
+    private final Credentials client;
+    private final long begunNanos = System.nanoTime();
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
+    private volatile String holder = "a client";
+
+    private Running(Kind kind, Credentials client) {
+      this.kind = kind;
+      this.client = client;
+    }
+
+    /// Notes the identity of the client for the log.
+    public Caller admitted(Caller caller) {
+      holder = caller.permissions().holder();
+      return caller;
+    }
+
+    /// Only the first call counts.
+    public void end(String status, @Nullable Throwable failure) {
+      if (hasEnded.getAndSet(true)) {
+        return;
+      }
+      long nanos = System.nanoTime() - begunNanos;
+      kind.ended.computeIfAbsent(status, _ -> new LongAdder()).increment();
+      if (!kind.isStream()) {
+        kind.times.add(nanos);
+      }
+      if (failure != null
+          && RequestException.unwrap(failure) instanceof RequestException problem
+          && problem.isDenial()) {
+        denials.log("denied %s: %s".formatted(description(), problem.message()));
+      }
+      if (log.showsDebug()) {
+        log.debug("%s: %s after %d ms".formatted(description(), status, nanos / 1_000_000));
+      }
+    }
+
+    private String description() {
+      return "%s for %s at %s".formatted(kind.name, holder, client.host());
+    }
+  }
+}
