@@ -499,11 +499,13 @@ function _picocli_raftctl_node() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--faults' '--packets' '--insecure'"
-  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--ready-file'"
+  local arg_opts="'-o' '--output' '--tls-ca' '--tls-cert' '--tls-key' '--id' '--listen' '--http' '--peers' '--join' '--data-dir' '--cluster' '--election-timeout' '--heartbeat' '--message-delay' '--snapshot-bytes' '--history' '--exec' '--exec-protocol' '--exec-timeout' '--tls-mode' '--tls-min-version' '--log-level' '--log-format' '--ready-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("lines" "jsonl") # --exec-protocol values
   local MODE_option_args=("accept" "prefer" "require") # --tls-mode values
   local VERSION_option_args=("TLS1.2" "TLS1.3") # --tls-min-version values
+  local LEVEL_option_args=("debug" "info" "warn" "error") # --log-level values
+  local NAME_option_args=("text" "json") # --log-format values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -589,6 +591,16 @@ function _picocli_raftctl_node() {
     '--tls-min-version')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${VERSION_option_args[@]}" ) )
+      return $?
+      ;;
+    '--log-level')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${LEVEL_option_args[@]}" ) )
+      return $?
+      ;;
+    '--log-format')
+      local IFS=$'\n'
+      COMPREPLY=( $( compReplyArray "${NAME_option_args[@]}" ) )
       return $?
       ;;
     '--ready-file')
@@ -688,7 +700,7 @@ function _picocli_raftctl_submit() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -729,6 +741,15 @@ function _picocli_raftctl_submit() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -748,7 +769,7 @@ function _picocli_raftctl_get() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix' '--keys-only'"
-  local arg_opts="'-o' '--output' '--revision' '--limit' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--revision' '--limit' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -801,6 +822,15 @@ function _picocli_raftctl_get() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
 
@@ -826,7 +856,7 @@ function _picocli_raftctl_put() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--if-absent'"
-  local arg_opts="'-o' '--output' '--file' '--if-revision' '--ttl' '--lease' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--file' '--if-revision' '--ttl' '--lease' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -882,6 +912,15 @@ function _picocli_raftctl_put() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
 
@@ -907,7 +946,7 @@ function _picocli_raftctl_del() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -943,6 +982,15 @@ function _picocli_raftctl_del() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -973,7 +1021,7 @@ function _picocli_raftctl_cas() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1009,6 +1057,15 @@ function _picocli_raftctl_cas() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -1039,7 +1096,7 @@ function _picocli_raftctl_incr() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1080,6 +1137,15 @@ function _picocli_raftctl_incr() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
 
@@ -1105,7 +1171,7 @@ function _picocli_raftctl_keys() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--consistency' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local HOW_option_args=("linearizable" "lease" "stale") # --consistency values
 
@@ -1152,6 +1218,15 @@ function _picocli_raftctl_keys() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1171,7 +1246,7 @@ function _picocli_raftctl_outcome() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--cancel'"
-  local arg_opts="'-o' '--output' '--since' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--since' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1215,6 +1290,15 @@ function _picocli_raftctl_outcome() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1234,7 +1318,7 @@ function _picocli_raftctl_txn() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1275,6 +1359,15 @@ function _picocli_raftctl_txn() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1294,7 +1387,7 @@ function _picocli_raftctl_watch() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--prefix'"
-  local arg_opts="'-o' '--output' '--from' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--from' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1338,6 +1431,15 @@ function _picocli_raftctl_watch() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local K_pos_param_args=($(_raftctl_keys)) # 0-0 values
 
@@ -1363,7 +1465,7 @@ function _picocli_raftctl_history() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1399,6 +1501,15 @@ function _picocli_raftctl_history() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -1429,7 +1540,7 @@ function _picocli_raftctl_compact() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1465,6 +1576,15 @@ function _picocli_raftctl_compact() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -1489,7 +1609,7 @@ function _picocli_raftctl_lease() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--once'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1525,6 +1645,15 @@ function _picocli_raftctl_lease() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -1555,7 +1684,7 @@ function _picocli_raftctl_lock() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--wait' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--wait' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -1608,6 +1737,15 @@ function _picocli_raftctl_lock() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1627,7 +1765,7 @@ function _picocli_raftctl_elect() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--observe'"
-  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--value' '--ttl' '--on-lost' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local ACTION_option_args=("kill" "signal:TERM" "ignore") # --on-lost values
 
@@ -1680,6 +1818,15 @@ function _picocli_raftctl_elect() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1699,7 +1846,7 @@ function _picocli_raftctl_status() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--watch'"
-  local arg_opts="'-o' '--output' '--interval' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--interval' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1743,6 +1890,15 @@ function _picocli_raftctl_status() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1762,7 +1918,7 @@ function _picocli_raftctl_wait() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1803,6 +1959,15 @@ function _picocli_raftctl_wait() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
 
   if [[ "${curr_word}" == -* ]]; then
@@ -1822,7 +1987,7 @@ function _picocli_raftctl_explain() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--from' '--at' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--from' '--at' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1872,6 +2037,15 @@ function _picocli_raftctl_explain() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local SUBJECT_pos_param_args=("leader" "node" "index" "request") # 0-0 values
 
@@ -1897,7 +2071,7 @@ function _picocli_raftctl_log() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--follow' '--all'"
-  local arg_opts="'-o' '--output' '--from' '--node' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--from' '--node' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -1944,6 +2118,15 @@ function _picocli_raftctl_log() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local ACTION_pos_param_args=("dump" "verify" "diff") # 0-0 values
 
@@ -1973,7 +2156,7 @@ function _picocli_raftctl_leader() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2009,6 +2192,15 @@ function _picocli_raftctl_leader() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -2042,7 +2234,7 @@ function _picocli_raftctl_member() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2078,6 +2270,15 @@ function _picocli_raftctl_member() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -2113,7 +2314,7 @@ function _picocli_raftctl_cert() {
   local flag_opts="'-h' '--help' '--client'"
   local arg_opts="'-o' '--output' '--dir' '--host' '--role' '--days'"
   local FORMAT_option_args=("text" "json") # --output values
-  local ROLE_option_args=("read" "write" "operate" "break") # --role values
+  local ROLE_option_args=("read" "write" "operate" "break" "metrics") # --role values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2165,9 +2366,9 @@ function _picocli_raftctl_token() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--role' '--prefix' '--name' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--role' '--prefix' '--name' '--expires' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
-  local ROLE_option_args=("read" "write" "operate" "break") # --role values
+  local ROLE_option_args=("read" "write" "operate" "break" "metrics") # --role values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -2186,6 +2387,9 @@ function _picocli_raftctl_token() {
       return
       ;;
     '--name')
+      return
+      ;;
+    '--expires')
       return
       ;;
     '-e'|'--endpoints')
@@ -2213,6 +2417,15 @@ function _picocli_raftctl_token() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -2522,7 +2735,7 @@ function _picocli_raftctl_block() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--from' '--to' '--for' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--from' '--to' '--for' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2572,6 +2785,15 @@ function _picocli_raftctl_block() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
 
@@ -2597,7 +2819,7 @@ function _picocli_raftctl_unblock() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--all'"
-  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--from' '--to' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
 
   type compopt &>/dev/null && compopt +o default
@@ -2644,6 +2866,15 @@ function _picocli_raftctl_unblock() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
   esac
   local NODE_pos_param_args=($(_raftctl_nodes)) # 0-2147483647 values
 
@@ -2669,7 +2900,7 @@ function _picocli_raftctl_snapshot() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--keep-revision' '--drop-tokens'"
-  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file'"
+  local arg_opts="'-o' '--output' '--data-dir' '--id' '--cluster' '--format' '-e' '--endpoints' '--timeout' '--tls-ca' '--tls-cert' '--tls-key' '--token-file' '--user' '--password-file'"
   local FORMAT_option_args=("text" "json") # --output values
   local NAME_option_args=("raftctl" "etcd") # --format values
 
@@ -2723,6 +2954,15 @@ function _picocli_raftctl_snapshot() {
       return $?
       ;;
     '--token-file')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--user')
+      return
+      ;;
+    '--password-file')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files

@@ -58,7 +58,7 @@ complete -c raftctl -n '__raftctl_runs with-cluster' -l paper -d 'No PreVote and
 complete -c raftctl -n '__raftctl_runs with-cluster' -l exec -x -d 'State machine program of each node (default: the built-in store); see docs/use/exec.md.'
 complete -c raftctl -n '__raftctl_runs with-cluster' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of that program: lines or jsonl (default: lines).'
 
-complete -c raftctl -n __fish_use_subcommand -a node -d 'Run one node of a cluster until it is stopped'
+complete -c raftctl -n __fish_use_subcommand -a node -d '    Run one node of a cluster until it is stopped'
 complete -c raftctl -n '__raftctl_runs node' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs node' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs node' -l tls-ca -r -F -d 'Use TLS, and trust these authorities.'
@@ -84,6 +84,8 @@ complete -c raftctl -n '__raftctl_runs node' -l exec-timeout -x -d 'Skip a comma
 complete -c raftctl -n '__raftctl_runs node' -l tls-mode -x -a 'accept prefer require' -d 'accept, prefer or require (default); see docs/operate/security.md.'
 complete -c raftctl -n '__raftctl_runs node' -l tls-min-version -x -a 'TLS1.2 TLS1.3' -d 'Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).'
 complete -c raftctl -n '__raftctl_runs node' -l insecure -d 'Do not warn if the node listens to other hosts without TLS.'
+complete -c raftctl -n '__raftctl_runs node' -l log-level -x -a 'debug info warn error' -d 'debug, info (default), warn or error.'
+complete -c raftctl -n '__raftctl_runs node' -l log-format -x -a 'text json' -d 'text (default) or json.'
 complete -c raftctl -n '__raftctl_runs node' -l ready-file -r -F -d 'File to write once the node accepts requests.'
 
 complete -c raftctl -n __fish_use_subcommand -a etcd -d 'Run one node of a cluster, with the flags of etcd 3.6'
@@ -111,6 +113,8 @@ complete -c raftctl -n '__raftctl_runs submit' -l tls-ca -r -F -d 'Use TLS, and 
 complete -c raftctl -n '__raftctl_runs submit' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs submit' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs submit' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs submit' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs submit' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a get -d 'Print the value of a key'
 complete -c raftctl -n '__raftctl_runs get' -s h -l help -d 'Show this help.'
@@ -126,6 +130,8 @@ complete -c raftctl -n '__raftctl_runs get' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs get' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs get' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs get' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs get' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs get' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs get' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a put -d 'Set a key to a value'
@@ -142,6 +148,8 @@ complete -c raftctl -n '__raftctl_runs put' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs put' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs put' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs put' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs put' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs put' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs put' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a del -d 'Delete a key'
@@ -154,6 +162,8 @@ complete -c raftctl -n '__raftctl_runs del' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs del' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs del' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs del' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs del' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs del' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs del' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a cas -d 'Set a key to NEW if its value is OLD'
@@ -165,6 +175,8 @@ complete -c raftctl -n '__raftctl_runs cas' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs cas' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs cas' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs cas' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs cas' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs cas' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs cas' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a incr -d 'Add N to the number at a key, and print the result'
@@ -176,6 +188,8 @@ complete -c raftctl -n '__raftctl_runs incr' -l tls-ca -r -F -d 'Use TLS, and tr
 complete -c raftctl -n '__raftctl_runs incr' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs incr' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs incr' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs incr' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs incr' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs incr' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a keys -d 'Print the keys in order, one per line'
@@ -188,6 +202,8 @@ complete -c raftctl -n '__raftctl_runs keys' -l tls-ca -r -F -d 'Use TLS, and tr
 complete -c raftctl -n '__raftctl_runs keys' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs keys' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs keys' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs keys' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs keys' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a outcome -d 'Find out whether a request was applied'
 complete -c raftctl -n '__raftctl_runs outcome' -s h -l help -d 'Show this help.'
@@ -200,6 +216,8 @@ complete -c raftctl -n '__raftctl_runs outcome' -l tls-ca -r -F -d 'Use TLS, and
 complete -c raftctl -n '__raftctl_runs outcome' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs outcome' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs outcome' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs outcome' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs outcome' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a txn -d 'Read and change several keys at once'
 complete -c raftctl -n '__raftctl_runs txn' -s h -l help -d 'Show this help.'
@@ -210,6 +228,8 @@ complete -c raftctl -n '__raftctl_runs txn' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs txn' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs txn' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs txn' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs txn' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs txn' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a watch -d 'Print the changes of a key as they happen'
 complete -c raftctl -n '__raftctl_runs watch' -s h -l help -d 'Show this help.'
@@ -222,6 +242,8 @@ complete -c raftctl -n '__raftctl_runs watch' -l tls-ca -r -F -d 'Use TLS, and t
 complete -c raftctl -n '__raftctl_runs watch' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs watch' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs watch' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs watch' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs watch' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs watch' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a history -d 'Print the changes of a key, the oldest first'
@@ -233,6 +255,8 @@ complete -c raftctl -n '__raftctl_runs history' -l tls-ca -r -F -d 'Use TLS, and
 complete -c raftctl -n '__raftctl_runs history' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs history' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs history' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs history' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs history' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs history' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a compact -d 'Delete the values that keys had before a revision'
@@ -244,6 +268,8 @@ complete -c raftctl -n '__raftctl_runs compact' -l tls-ca -r -F -d 'Use TLS, and
 complete -c raftctl -n '__raftctl_runs compact' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs compact' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs compact' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs compact' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs compact' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a lease -d 'Create, renew, end or list leases'
 complete -c raftctl -n '__raftctl_runs lease' -s h -l help -d 'Show this help.'
@@ -255,6 +281,8 @@ complete -c raftctl -n '__raftctl_runs lease' -l tls-ca -r -F -d 'Use TLS, and t
 complete -c raftctl -n '__raftctl_runs lease' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs lease' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs lease' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs lease' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs lease' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs lease' -a 'grant keepalive revoke ls'
 
 complete -c raftctl -n __fish_use_subcommand -a lock -d 'Run a command that no other host may run at the same time'
@@ -269,6 +297,8 @@ complete -c raftctl -n '__raftctl_runs lock' -l tls-ca -r -F -d 'Use TLS, and tr
 complete -c raftctl -n '__raftctl_runs lock' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs lock' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs lock' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs lock' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs lock' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a elect -d 'Keep a command running on one of several hosts'
 complete -c raftctl -n '__raftctl_runs elect' -s h -l help -d 'Show this help.'
@@ -283,6 +313,8 @@ complete -c raftctl -n '__raftctl_runs elect' -l tls-ca -r -F -d 'Use TLS, and t
 complete -c raftctl -n '__raftctl_runs elect' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs elect' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs elect' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs elect' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs elect' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a status -d 'Show the nodes of the cluster'
 complete -c raftctl -n '__raftctl_runs status' -s h -l help -d 'Show this help.'
@@ -295,6 +327,8 @@ complete -c raftctl -n '__raftctl_runs status' -l tls-ca -r -F -d 'Use TLS, and 
 complete -c raftctl -n '__raftctl_runs status' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs status' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs status' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs status' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs status' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a wait -d 'Wait until the cluster is ready'
 complete -c raftctl -n '__raftctl_runs wait' -s h -l help -d 'Show this help.'
@@ -305,6 +339,8 @@ complete -c raftctl -n '__raftctl_runs wait' -l tls-ca -r -F -d 'Use TLS, and tr
 complete -c raftctl -n '__raftctl_runs wait' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs wait' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs wait' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs wait' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs wait' -l password-file -r -F -d 'File with the password; - as above.'
 
 complete -c raftctl -n __fish_use_subcommand -a explain -d 'Explain the state of the cluster by the rules of Raft'
 complete -c raftctl -n '__raftctl_runs explain' -s h -l help -d 'Show this help.'
@@ -317,6 +353,8 @@ complete -c raftctl -n '__raftctl_runs explain' -l tls-ca -r -F -d 'Use TLS, and
 complete -c raftctl -n '__raftctl_runs explain' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs explain' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs explain' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs explain' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs explain' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs explain' -a 'leader node index request'
 
 complete -c raftctl -n __fish_use_subcommand -a log -d 'Print the committed commands, or check and compare logs'
@@ -332,6 +370,8 @@ complete -c raftctl -n '__raftctl_runs log' -l tls-ca -r -F -d 'Use TLS, and tru
 complete -c raftctl -n '__raftctl_runs log' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs log' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs log' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs log' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs log' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs log' -a 'dump verify diff'
 complete -c raftctl -n '__raftctl_runs log' -a '(__fish_complete_directories)'
 
@@ -344,6 +384,8 @@ complete -c raftctl -n '__raftctl_runs leader' -l tls-ca -r -F -d 'Use TLS, and 
 complete -c raftctl -n '__raftctl_runs leader' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs leader' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs leader' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs leader' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs leader' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs leader' -a 'transfer'
 complete -c raftctl -n '__raftctl_runs leader' -a '(__raftctl_nodes)'
 
@@ -356,6 +398,8 @@ complete -c raftctl -n '__raftctl_runs member' -l tls-ca -r -F -d 'Use TLS, and 
 complete -c raftctl -n '__raftctl_runs member' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs member' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs member' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs member' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs member' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs member' -a 'ls add promote remove replace'
 complete -c raftctl -n '__raftctl_runs member' -a '(__raftctl_nodes)'
 
@@ -365,22 +409,25 @@ complete -c raftctl -n '__raftctl_runs cert' -s o -l output -x -a 'text json' -d
 complete -c raftctl -n '__raftctl_runs cert' -l dir -x -a '(__fish_complete_directories)' -d 'Directory of the files (default: certs).'
 complete -c raftctl -n '__raftctl_runs cert' -l host -x -d 'Names and IP addresses at which the nodes are reached.'
 complete -c raftctl -n '__raftctl_runs cert' -l client -d 'Issue certificates of clients, not of nodes.'
-complete -c raftctl -n '__raftctl_runs cert' -l role -x -a 'read write operate break' -d 'Roles of clients: read, write, operate or break (default: write).'
+complete -c raftctl -n '__raftctl_runs cert' -l role -x -a 'read write operate break metrics' -d 'Roles of clients: read, write, operate or break (default: write).'
 complete -c raftctl -n '__raftctl_runs cert' -l days -x -d 'Validity in days (default: 365).'
 complete -c raftctl -n '__raftctl_runs cert' -a 'init issue ls renew'
 
 complete -c raftctl -n __fish_use_subcommand -a token -d 'Make, show or revoke access tokens'
 complete -c raftctl -n '__raftctl_runs token' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs token' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
-complete -c raftctl -n '__raftctl_runs token' -l role -x -a 'read write operate break' -d 'Roles: read, write, operate or break.'
+complete -c raftctl -n '__raftctl_runs token' -l role -x -a 'read write operate break metrics' -d 'Roles: read, write, operate, break or metrics.'
 complete -c raftctl -n '__raftctl_runs token' -l prefix -x -d 'Give access only to keys that begin with PREFIX.'
 complete -c raftctl -n '__raftctl_runs token' -l name -x -d 'Purpose or owner, for lists and logs.'
+complete -c raftctl -n '__raftctl_runs token' -l expires -x -d 'Let the token expire after this time, such as 24h.'
 complete -c raftctl -n '__raftctl_runs token' -s e -l endpoints -x -d 'Nodes of the cluster, separated by commas (default: $RAFTCTL_ENDPOINTS, else the nodes in cluster.json, here or in a parent directory, else 127.0.0.1:8080).'
 complete -c raftctl -n '__raftctl_runs token' -l timeout -x -d 'Time limit of the command (default: 5s).'
 complete -c raftctl -n '__raftctl_runs token' -l tls-ca -r -F -d 'Use TLS, and trust these authorities.'
 complete -c raftctl -n '__raftctl_runs token' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs token' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs token' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs token' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs token' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs token' -a 'create ls revoke'
 
 complete -c raftctl -n __fish_use_subcommand -a kill -d 'Kill nodes of a local cluster, as a crash would'
@@ -440,6 +487,8 @@ complete -c raftctl -n '__raftctl_runs block' -l tls-ca -r -F -d 'Use TLS, and t
 complete -c raftctl -n '__raftctl_runs block' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs block' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs block' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs block' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs block' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs block' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a unblock -d 'Reconnect blocked nodes, or one direction of a link'
@@ -454,6 +503,8 @@ complete -c raftctl -n '__raftctl_runs unblock' -l tls-ca -r -F -d 'Use TLS, and
 complete -c raftctl -n '__raftctl_runs unblock' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs unblock' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs unblock' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs unblock' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs unblock' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs unblock' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a snapshot -d 'Save the state of a cluster, and start new clusters from it'
@@ -471,6 +522,8 @@ complete -c raftctl -n '__raftctl_runs snapshot' -l tls-ca -r -F -d 'Use TLS, an
 complete -c raftctl -n '__raftctl_runs snapshot' -l tls-cert -r -F -d 'Certificate to present.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs snapshot' -l user -x -d 'Log in as this user.'
+complete -c raftctl -n '__raftctl_runs snapshot' -l password-file -r -F -d 'File with the password; - as above.'
 complete -c raftctl -n '__raftctl_runs snapshot' -a 'save restore verify ls'
 complete -c raftctl -n '__raftctl_runs snapshot' -F
 

@@ -116,7 +116,9 @@ public final class NodeServices implements AutoCloseable {
     etcdMethods.add(new WatchMethod(store.watches(), ids).method());
     etcdMethods.addAll(new ElectionMethods(store, admission, ids).all());
     etcdMethods.addAll(
-        new ClusterMethods(served, members, leader, link, attributes, ids, scheme).all());
+        new ClusterMethods(
+                served, members, leader, link, attributes, ids, scheme, settings.learnersMax())
+            .all());
     etcdMethods.addAll(
         new MaintenanceMethods(served, store, admin, ids, settings.sizeBytesMax()).all());
   }

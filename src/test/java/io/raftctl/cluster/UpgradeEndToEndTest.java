@@ -3,6 +3,7 @@ package io.raftctl.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Observation;
 import io.raftctl.api.TokenList;
 import io.raftctl.client.AdminClient;
@@ -10,6 +11,7 @@ import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +122,9 @@ class UpgradeEndToEndTest {
               .as("a token while old nodes run")
               .hasMessageContaining("earlier release");
         }
+        if (release == ReleasedJar.RELEASE_0_2 && upgraded.size() == 1) {
+          requireNoUsers(node);
+        }
       }
       counted.stop();
     }
@@ -153,5 +159,15 @@ class UpgradeEndToEndTest {
   private void awaitWrites() {
     long before = counted.acknowledged();
     Await.until("writes are acknowledged", () -> counted.acknowledged() > before + 500);
+  }
+
+  /// The nodes of 0.2.0 could not read the entry, and would admit everybody.
+  private static void requireNoUsers(NodeProcess upgraded) {
+    var request = new JsonObject(Map.of("name", "app"));
+    assertThatThrownBy(
+            () ->
+                NodeClient.at(upgraded.address().toString(), WAIT)
+                    .read("/v3/auth/role/add", request, json -> json))
+        .hasMessageContaining("not capable");
   }
 }

@@ -65,7 +65,8 @@ class ListenerTest {
         0,
         standard.retention(),
         standard.progressInterval(),
-        EtcdSettings.DEFAULT.loginLifetime());
+        EtcdSettings.DEFAULT.loginLifetime(),
+        1);
   }
 
   private NodeServer start(EtcdSettings settings) throws StartException {

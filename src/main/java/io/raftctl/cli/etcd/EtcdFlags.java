@@ -37,6 +37,8 @@ final class EtcdFlags {
           "peer-client-cert-auth",
           "tls-min-version",
           "log-level",
+          "max-learners",
+          "experimental-max-learners",
           "log-format",
           "auth-token-ttl",
           "version");
@@ -79,8 +81,6 @@ final class EtcdFlags {
           "feature-gates",
           "client-cert-file",
           "client-key-file",
-          "max-learners",
-          "experimental-max-learners",
           "enable-log-rotation",
           "log-rotation-config-json",
           "raft-read-timeout",

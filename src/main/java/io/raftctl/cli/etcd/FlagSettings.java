@@ -112,6 +112,7 @@ final class FlagSettings {
     if (flags.has("listen-client-http-urls")) {
       clients.addAll(flags.parse("listen-client-http-urls", "", EtcdUrl::parseAll));
     }
+    String learners = "max-learners";
     String progress = "watch-progress-notify-interval";
     return new EtcdSettings(
         files.listeners(clients),
@@ -127,7 +128,13 @@ final class FlagSettings {
             flags.has(progress) ? progress : "experimental-" + progress,
             "10m",
             FlagSettings::interval),
-        Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE)));
+        Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE)),
+        (int)
+            flags.number(
+                flags.has(learners) ? learners : "experimental-" + learners,
+                1,
+                0,
+                Integer.MAX_VALUE));
   }
 
   /// Without a quota, the memory of the node is the limit.

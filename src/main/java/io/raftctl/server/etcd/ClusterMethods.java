@@ -38,6 +38,7 @@ import java.util.function.Function;
 /// member.
 ///
 /// @param scheme the scheme of the nodes' addresses, `http` or `https`
+/// @param learnersMax as in [EtcdSettings]
 public record ClusterMethods(
     ServedNode served,
     MemberService service,
@@ -45,7 +46,8 @@ public record ClusterMethods(
     EtcdLink link,
     KnownAttributes attributes,
     EtcdIds ids,
-    String scheme) {
+    String scheme,
+    int learnersMax) {
   /// Shorter than the time limit of `etcdctl`, so that it shows why a learner is not promoted.
   private static final Duration CHANGE_MAX = Duration.ofSeconds(4);
 
@@ -54,7 +56,8 @@ public record ClusterMethods(
         RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), READ, this::list),
         change(
             ClusterGrpc.getMemberAddMethod(),
-            (add, now) -> now.add(now.nextId(), add.getPeerURLsList(), add.getIsLearner()),
+            (add, now) ->
+                now.add(now.nextId(), add.getPeerURLsList(), add.getIsLearner(), learnersMax),
             done ->
                 MemberAddResponse.newBuilder()
                     .setMember(member(done.add().firstKey(), !done.vote()))

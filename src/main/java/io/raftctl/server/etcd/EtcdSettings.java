@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 /// @param progressInterval how often idle watches report the newest revision, if their clients want
 ///   that
 /// @param loginLifetime as in [io.raftctl.service.Logins]
+/// @param learnersMax the most learners that clients of etcd may add
 public record EtcdSettings(
     List<Listener> clients,
     List<Listener> monitoring,
@@ -34,7 +35,8 @@ public record EtcdSettings(
     long historyBytes,
     Retention retention,
     Duration progressInterval,
-    Duration loginLifetime) {
+    Duration loginLifetime,
+    int learnersMax) {
   /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
   /// features by it.
   public static final String VERSION = "3.6.5";
@@ -68,7 +70,8 @@ public record EtcdSettings(
         historyBytes,
         new Retention.Unlimited(),
         Duration.ofMinutes(10),
-        Duration.ofMinutes(5));
+        Duration.ofMinutes(5),
+        1);
   }
 
   /// Whether `raftctl etcd` has started the node.

@@ -24,10 +24,11 @@ final class MemberChange {
     this.addresses = served.members();
   }
 
-  /// As in etcd, a cluster has one learner at most. New voters do not count, although they are
+  /// As in etcd, the number of learners is limited. New voters do not count, although they are
   /// learners until they have the log.
-  MemberRequest add(NodeId node, List<String> urls, boolean learner) {
-    if (learner && !members.joining().containsAll(members.learners())) {
+  MemberRequest add(NodeId node, List<String> urls, boolean learner, int learnersMax) {
+    if (learner
+        && members.learners().stream().filter(members::staysLearner).count() >= learnersMax) {
       throw EtcdError.TOO_MANY_LEARNERS.toException();
     }
     return MemberRequest.of(

@@ -168,7 +168,15 @@ public final class UserService {
                 }
               });
         },
-        remote);
+        to -> {
+          // A leader of release 0.2.0 does not know the request.
+          if (node.status().members().formats() < FormatVersion.RELEASE_0_3) {
+            throw Refusal.NOT_CAPABLE.exception(
+                "not capable: users need release 0.3.0 on all nodes; upgrade them, or try again in"
+                    + " a moment");
+          }
+          return remote.send(to);
+        });
   }
 
   private <A> void finish(Answer.Done done, Supplier<A> reply, CompletableFuture<A> result) {

@@ -43,7 +43,8 @@ class QuotaAlarmTest {
           0,
           new Retention.Unlimited(),
           Duration.ofMinutes(10),
-          EtcdSettings.DEFAULT.loginLifetime());
+          EtcdSettings.DEFAULT.loginLifetime(),
+          1);
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -42,7 +42,8 @@ class QuotaTest {
                 0,
                 standard.retention(),
                 standard.progressInterval(),
-                EtcdSettings.DEFAULT.loginLifetime()));
+                EtcdSettings.DEFAULT.loginLifetime(),
+                1));
   }
 
   @AfterEach

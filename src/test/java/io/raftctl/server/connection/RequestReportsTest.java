@@ -1,0 +1,44 @@
+package io.raftctl.server.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.Refusal;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestReportsTest {
+  private final List<String> log = new ArrayList<>();
+  private final RequestReports reports = new RequestReports(log::add);
+  private final Credentials client =
+      new Credentials(null, "secret", false, true, null, InetAddress.ofLiteral("10.0.0.7"));
+
+  @Test
+  void onlyDenialsAreLoggedAndAFloodIsCut() {
+    reports.begin("KV/Range", "unary", client).end("OutOfRange", Refusal.COMPACTED.exception());
+    for (int i = 0; i < 100; i++) {
+      RequestReports.Running request = reports.begin("KV/Put", "unary", client);
+      var _ = request.admitted(Caller.NODE);
+      request.end(
+          "PermissionDenied", Refusal.PERMISSION_DENIED.exception("permission denied: " + i));
+    }
+
+    assertThat(log)
+        .hasSize(10)
+        .startsWith("denied KV/Put for a node at 10.0.0.7: permission denied: 0");
+  }
+
+  @Test
+  void requestCountsOnceWithItsFirstEnd() {
+    RequestReports.Running request = reports.begin("KV/Put", "unary", client);
+    request.end("OK", null);
+    request.end("Canceled", null);
+
+    RequestReports.Kind kind = reports.kinds().iterator().next();
+    assertThat(kind.ended()).containsOnlyKeys("OK");
+    assertThat(kind.times().count()).isEqualTo(1);
+  }
+}

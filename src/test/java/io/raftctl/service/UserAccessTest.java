@@ -1,0 +1,173 @@
+package io.raftctl.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftctl.raft.NodeId;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientRole;
+import io.raftctl.security.Tokens;
+import io.raftctl.server.EchoNode;
+import io.raftctl.statemachine.access.AccessChange;
+import io.raftctl.statemachine.access.AccessToken;
+import io.raftctl.statemachine.access.KeyGrant;
+import io.raftctl.statemachine.access.TestUsers;
+import io.raftctl.statemachine.access.UserChange;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.Bytes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The identities of clients while Auth is on.
+class UserAccessTest {
+  private final EchoNode node = new EchoNode(new NodeId("1"));
+  private Instant now = Instant.parse("2030-01-01T00:00:00Z");
+  private final Identities identities = new Identities(node, Duration.ofMinutes(5), () -> now);
+  private final AccessControl plain = port(false, false);
+
+  @BeforeEach
+  void enable() {
+    node.access = TestUsers.table();
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private AccessControl port(boolean needsProof, boolean takesPasswords) {
+    return new AccessControl(
+        identities,
+        new AccessControl.Port(needsProof, takesPasswords, name -> !name.nodes().isEmpty()),
+        _ -> {});
+  }
+
+  private String token(String user) {
+    return identities.logins().issue(node.access.users(), user, "hash of " + user);
+  }
+
+  private static Credentials with(@Nullable String token) {
+    return new Credentials(null, token, true);
+  }
+
+  private static Credentials certificate(String name, ClientRole... roles) {
+    return new Credentials(
+        new CertifiedName(List.of(), List.of(name), List.of(), Set.of(roles), name), null, true);
+  }
+
+  private static Credentials passedOn(@Nullable String token, String user) {
+    return new Credentials(null, token, false, true, user, null);
+  }
+
+  private void change(AccessChange change) {
+    node.access = TestUsers.with(node.access, change);
+  }
+
+  private boolean maySubmit(Credentials client, String command) {
+    try {
+      new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20)
+          .checkCommand(
+              plain.admit(client, ClientRole.WRITE, Entrance.RAFTCTL), Bytes.of(command).toArray());
+      return true;
+    } catch (RequestException refusal) {
+      assertThat(refusal.isDenial()).isTrue();
+      return false;
+    }
+  }
+
+  @Test
+  void textCommandsNeedThePermissionsForWhatTheyShow() {
+    Credentials ann = with(token("ann"));
+
+    assertThat(List.of("put app/a 1", "incr app/n", "keys app/", "put box 1", "del box"))
+        .allMatch(it -> maySubmit(ann, it));
+    assertThat(List.of("get box", "incr box", "cas box 1 2", "keys", "put other 1"))
+        .noneMatch(it -> maySubmit(ann, it));
+    assertThat(maySubmit(with(null), "put app/a 1")).isFalse();
+  }
+
+  @Test
+  void certificateIsItsUserWithinItsOwnRoles() {
+    assertThat(maySubmit(certificate("ann"), "put app/a 1")).isTrue();
+    assertThat(maySubmit(certificate("ann"), "put other 1")).isFalse();
+    assertThat(maySubmit(certificate("root", ClientRole.READ), "put app/a 1")).isFalse();
+    assertThatThrownBy(() -> plain.check(certificate("bob"), ClientRole.READ))
+        .hasMessage("Auth is on, and there is no user 'bob'");
+  }
+
+  @Test
+  void passwordReplacesACertificateOnlyWhereThePortAllowsIt() {
+    assertThat(port(true, true).check(with(token("ann")), ClientRole.READ).holder())
+        .isEqualTo("user ann");
+    assertThatThrownBy(() -> port(true, false).check(with(token("ann")), ClientRole.READ))
+        .hasMessageContaining("a certificate or a token");
+    assertThatThrownBy(() -> port(true, false).admitWithoutUser(with(null), Entrance.ETCD))
+        .hasMessageContaining("a certificate or a token");
+  }
+
+  @Test
+  void onlyANodeCanNameTheUserOfARequest() {
+    assertThat(
+            plain.check(passedOn(node.access.users().nodeToken(), "ann"), ClientRole.READ).holder())
+        .isEqualTo("user ann");
+    assertThat(maySubmit(passedOn(node.access.users().nodeToken(), ""), "put app/a 1")).isFalse();
+    assertThat(maySubmit(passedOn(token("ann"), "root"), "put other 1")).isFalse();
+    assertThat(maySubmit(passedOn(null, "root"), "put other 1")).isFalse();
+  }
+
+  @Test
+  void loginLastsWhileItIsUsedAndAStreamOutlastsIt() {
+    Credentials ann = with(token("ann"));
+    Caller stream = plain.admit(ann, ClientRole.READ, Entrance.ETCD);
+    for (int i = 0; i < 3; i++) {
+      now = now.plusSeconds(299);
+      assertThat(maySubmit(ann, "put app/a 1")).isTrue();
+    }
+    now = now.plusSeconds(301);
+
+    stream.checkAgain();
+    assertThatThrownBy(() -> plain.check(ann, ClientRole.READ)).hasMessage("invalid auth token");
+  }
+
+  @Test
+  void changedTokenOrPasswordEndsALogin() {
+    String ann = token("ann");
+    assertThat(maySubmit(with(ann.replace(".616e6e.", ".726f6f74.")), "put app/a 1")).isFalse();
+    change(new UserChange(UserChange.Kind.USER_PASSWD, "ann", "another hash"));
+
+    assertThat(maySubmit(with(ann), "put app/a 1")).isFalse();
+  }
+
+  @Test
+  void streamEndsOnlyIfThePermissionsOfItsOwnUserChange() {
+    Caller ann = plain.admit(with(token("ann")), ClientRole.READ, Entrance.ETCD);
+    Caller root = plain.admit(with(token("root")), ClientRole.READ, Entrance.ETCD);
+    change(TestUsers.grant(KeyGrant.Kind.WRITE, "app/", "app0"));
+
+    root.checkAgain();
+    assertThatThrownBy(ann::checkAgain).hasMessage("revision of auth store is old");
+  }
+
+  @Test
+  void tokenForMetricsReadsNothingElseAndExpires() {
+    String token = Tokens.create();
+    change(
+        new AccessChange.CreateToken(
+            new AccessToken(
+                Tokens.hash(token), "", List.of("metrics"), "", now.toEpochMilli() + 1000)));
+    Caller scraper = plain.admit(with(token), ClientRole.METRICS, Entrance.RAFTCTL);
+
+    assertThatThrownBy(() -> plain.check(with(token), ClientRole.READ))
+        .hasMessageContaining("needs the role 'read'");
+    now = now.plusSeconds(1);
+    assertThatThrownBy(scraper::checkAgain)
+        .hasMessage("the token has expired at 2030-01-01T00:00:01Z");
+  }
+}

@@ -1,0 +1,96 @@
+package io.raftctl.statemachine.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.access.UserChange.Kind;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `AuthComparisonTest` compares the other rules with those of etcd.
+class UserTableTest {
+  private static final AccessChange BRIEF =
+      new AccessChange.CreateToken(new AccessToken("ab".repeat(32), "", List.of("read"), "", 17));
+
+  private final AccessTable table = TestUsers.with(TestUsers.table(), BRIEF);
+
+  @Test
+  void rootCannotBeLockedOut() {
+    for (UserChange change :
+        List.of(
+            new UserChange(Kind.USER_DELETE, "root", ""),
+            new UserChange(Kind.USER_REVOKE_ROLE, "root", "root"),
+            new UserChange(Kind.ROLE_DELETE, "root", ""))) {
+      assertThat(table.apply(99, change))
+          .isEqualTo(new AccessTable.Changed(table, Reply.no("INVALID")));
+    }
+  }
+
+  @Test
+  void roleHasAtMostAThousandPermissions() {
+    AccessTable full = table;
+    for (int i = 2; i < 1000; i++) {
+      full = TestUsers.with(full, TestUsers.grant(KeyGrant.Kind.READ, "k" + i, ""));
+    }
+    assertThat(full.apply(9999, TestUsers.grant(KeyGrant.Kind.READ, "more", "")).reply())
+        .isEqualTo(Reply.no("TOO_MANY"));
+    assertThat(full.apply(9999, TestUsers.grant(KeyGrant.Kind.WRITE, "k2", "")).reply().ok())
+        .isTrue();
+  }
+
+  @Test
+  void onlyTheFirstKeyOfARestoredClusterCounts() {
+    AccessTable keyed =
+        TestUsers.with(
+            table.withoutLogins(),
+            new UserChange(Kind.AUTH_KEY, "", "first"),
+            new UserChange(Kind.AUTH_KEY, "", "second"));
+
+    assertThat(keyed.users().loginKey()).isEqualTo("first");
+    assertThat(table.withoutTokens().users().isEnabled()).isTrue();
+  }
+
+  @Test
+  void changesAreReadAsWritten() throws IOException {
+    for (AccessChange change :
+        List.of(
+            BRIEF,
+            TestUsers.grant(KeyGrant.Kind.WRITE, "a", "b"),
+            new UserChange(Kind.USER_ADD, "ä", "hash"))) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      AccessFormat.write(change, new DataOutputStream(bytes));
+
+      assertThat(
+              AccessFormat.readChange(
+                  new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
+          .isEqualTo(change);
+    }
+  }
+
+  @Test
+  void copyComesBackAndADamagedOneAdmitsNobody(@TempDir Path folder) throws IOException {
+    AccessFile copy = new AccessFile(folder);
+    assertThat(copy.read()).isEqualTo(AccessTable.EMPTY);
+    copy.write(table);
+    assertThat(copy.read()).isEqualTo(table);
+
+    byte[] intact = Files.readAllBytes(folder.resolve("access"));
+    for (int at = 0; at < intact.length; at++) {
+      byte[] damaged = intact.clone();
+      damaged[at] ^= 1;
+      Files.write(folder.resolve("access"), damaged);
+      UserTable users = copy.read().users();
+
+      assertThat(users.isEnabled()).isTrue();
+      assertThat(users.users()).isEmpty();
+    }
+  }
+}
