@@ -53,10 +53,11 @@ public final class Tokens {
   ///
   /// @param host a name, or an IP address without brackets
   public static boolean isExposedTo(String host) {
-    return TlsIdentity.ofProcess() == null
-        && !isLoopback(host)
-        && ClientCredentials.current().token.get() instanceof String token
-        && isToken(token);
+    if (TlsIdentity.ofProcess() != null || isLoopback(host)) {
+      return false;
+    }
+    String token = ClientCredentials.current().token.get();
+    return token != null && isToken(token);
   }
 
   /// The token for a request to a host, if this process sends one.

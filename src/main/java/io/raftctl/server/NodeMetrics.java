@@ -74,7 +74,8 @@ final class NodeMetrics {
       registerBudget(table);
       registerCertificates(table);
       registerProcess(table);
-      if (services.store() instanceof StoreService store) {
+      StoreService store = services.store();
+      if (store != null) {
         registerStore(table, store);
         if (settings.isOfEtcdCommand()) {
           new EtcdMetrics(served, store, settings, services.reports(), connections).register(table);

@@ -7,6 +7,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.Etcd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
@@ -94,6 +95,51 @@ class TlsEndToEndTest {
   /// Runs a command in a new process, because a process has only one identity.
   private ProcessRun run(List<String> files, String... command) throws Exception {
     return nodes.command(with(files, command)).run();
+  }
+
+  @Test
+  @LongRun
+  void certificatesAndPasswordsAreUsersOnceAuthIsOn() throws Exception {
+    authority.issue("root", CertifiedName.ofClient("root", Set.of()), DAY);
+    for (String id : List.of("1", "2", "3")) {
+      start(id, with(files(id)));
+    }
+    String ctl = "--cacert=certs/ca.crt --cert=certs/%1$s.crt --key=certs/%1$s.key ";
+    Await.until("there is a leader", () -> run(files("ann"), "put", "other", "1").exit() == 0);
+    assertThat(etcdctl(0, ctl.formatted("ann") + "role add app").err())
+        .contains("the role 'operate'");
+    for (String change :
+        List.of(
+            "user add root --no-password",
+            "user add ann:open",
+            "role add app",
+            "role grant-permission app readwrite app/ --prefix",
+            "user grant-role ann app",
+            "auth enable")) {
+      etcdctl(0, ctl.formatted("root") + change).assertExit(0);
+    }
+
+    for (int node = 0; node < 3; node++) {
+      etcdctl(node, ctl.formatted("ann") + "put app/a 1").assertExit(0);
+      assertThat(etcdctl(node, ctl.formatted("ann") + "get other").err())
+          .contains("permission denied");
+    }
+    assertThat(run(files("ann"), "status").out()).contains("leader").doesNotContain(" no\n");
+    run(files("ann"), "get", "other").assertExit(5);
+    String script =
+        "printf 'open\\n"
+            + "put app/c 3\\n"
+            + "put d 4\\n"
+            + "' | \"$RAFTCTL\" submit - --tls-ca certs/ca.crt --user ann --password-file -";
+    ProcessRun stream = nodes.script(script).run();
+    assertThat(stream.out()).as(stream.err()).isEqualTo("OK\n");
+    stream.assertExit(5);
+    assertThat(nodes.log("1"))
+        .contains("warn node 1: denied etcdserverpb.KV/Range for user ann at 127.0.0.1");
+  }
+
+  private ProcessRun etcdctl(int node, String arguments) throws Exception {
+    return Etcd.ctl(folder, "https://" + addresses.get(node), arguments.split(" ")).run();
   }
 
   /// A cluster whose operator has a certificate, and whose other clients have tokens.

@@ -156,7 +156,8 @@ public final class EtcdMembers implements AutoCloseable {
 
   public void kill(int member) {
     running.remove(member).destroyForcibly().onExit().join();
-    if (links.remove(member) instanceof CuttableLink link) {
+    CuttableLink link = links.remove(member);
+    if (link != null) {
       link.close();
     }
   }

@@ -39,7 +39,7 @@ public final class NodeCommand extends Subcommand {
     Run one node of a cluster until it is stopped.
 
     RAFTCTL_DATA_DIR sets --data-dir, and so on (docs/operate/operating.md). SIGTERM stops the node.
-Exit codes: 2 wrong settings; 5 removed or not admitted; 6 a port, a file or the disk failed.
+    Exit codes: 2 wrong settings; 5 removed or not admitted; 6 a port, a file or the disk failed.
 
     Examples:
       raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md

@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The methods for users, roles and logins.
 public record AuthMethods(UserService users, StoreService store, EtcdLink link, EtcdIds ids) {
@@ -97,8 +98,8 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
         read(
             AuthGrpc.getRoleGetMethod(),
             (request, user, table) ->
-                table.users().get(user) instanceof UserTable.User known
-                    && known.roles().contains(request.getRole()),
+                Stream.ofNullable(table.users().get(user))
+                    .anyMatch(known -> known.roles().contains(request.getRole())),
             AuthMethods::role));
   }
 

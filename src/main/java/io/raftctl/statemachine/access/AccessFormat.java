@@ -25,6 +25,7 @@ import org.pcollections.TreePMap;
 /// ```
 ///
 /// A table without users, and without tokens that expire, has version 1, that of release 0.2.0.
+@SuppressWarnings("EnumOrdinal") // The enums say that their order is stored.
 public final class AccessFormat {
   private static final int WITHOUT_USERS = 1;
   private static final int VERSION = 2;

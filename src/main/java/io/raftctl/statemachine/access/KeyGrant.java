@@ -10,7 +10,7 @@ public record KeyGrant(Kind kind, String start, String end) {
   /// The longest key at either end of the range.
   public static final int KEY_BYTES_MAX = 4096;
 
-  /// The order is that of etcd's protocol, and part of [AccessFormat].
+  /// [AccessFormat] stores the position in this list.
   public enum Kind {
     READ,
     WRITE,

@@ -52,6 +52,14 @@ class FlagSettingsTest {
   }
 
   @Test
+  void flagsSetTheLifetimeOfLoginsAndTheLimitOfLearners() throws Exception {
+    assertThat(settings().etcd().learnersMax()).isEqualTo(1);
+    assertThat(settings("experimental-max-learners", "3").etcd().learnersMax()).isEqualTo(3);
+    assertThat(settings("auth-token-ttl", "60").etcd().loginLifetime())
+        .isEqualTo(Duration.ofMinutes(1));
+  }
+
+  @Test
   void othersReachAMemberAtItsAdvertisedUrl() throws Exception {
     NodeSettings settings =
         settings(

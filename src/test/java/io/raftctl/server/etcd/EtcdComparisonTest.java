@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -70,8 +69,6 @@ class EtcdComparisonTest {
   private static Etcd etcd;
   private static ThreeNodes nodes;
   private static ManagedChannel toEtcd;
-
-  @Parameter private String release;
 
   @BeforeParameterizedClassInvocation
   static void start(String release, @TempDir Path folder) throws Exception {

@@ -37,7 +37,12 @@ public final class AuthRecords {
 
   public static Permission permission(KeyGrant grant) {
     return Permission.newBuilder()
-        .setPermTypeValue(grant.kind().ordinal())
+        .setPermType(
+            switch (grant.kind()) {
+              case READ -> Permission.Type.READ;
+              case WRITE -> Permission.Type.WRITE;
+              case READ_WRITE -> Permission.Type.READWRITE;
+            })
         .setKey(ByteString.copyFrom(grant.startBytes()))
         .setRangeEnd(ByteString.copyFrom(grant.endBytes()))
         .build();
@@ -45,11 +50,14 @@ public final class AuthRecords {
 
   /// @throws IllegalArgumentException if its type is unknown, or a key is too long
   public static KeyGrant grant(Permission permission) {
-    if (permission.getPermType() == Permission.Type.UNRECOGNIZED) {
-      throw new IllegalArgumentException("a permission must be READ, WRITE or READWRITE");
-    }
     return KeyGrant.of(
-        KeyGrant.Kind.values()[permission.getPermTypeValue()],
+        switch (permission.getPermType()) {
+          case READ -> KeyGrant.Kind.READ;
+          case WRITE -> KeyGrant.Kind.WRITE;
+          case READWRITE -> KeyGrant.Kind.READ_WRITE;
+          case UNRECOGNIZED ->
+              throw new IllegalArgumentException("a permission must be READ, WRITE or READWRITE");
+        },
         permission.getKey().toByteArray(),
         permission.getRangeEnd().toByteArray());
   }
