@@ -58,7 +58,7 @@ complete -c raftctl -n '__raftctl_runs with-cluster' -l paper -d 'No PreVote and
 complete -c raftctl -n '__raftctl_runs with-cluster' -l exec -x -d 'State machine program of each node (default: the built-in store); see docs/use/exec.md.'
 complete -c raftctl -n '__raftctl_runs with-cluster' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of that program: lines or jsonl (default: lines).'
 
-complete -c raftctl -n __fish_use_subcommand -a node -d '    Run one node of a cluster until it is stopped'
+complete -c raftctl -n __fish_use_subcommand -a node -d 'Run one node of a cluster until it is stopped'
 complete -c raftctl -n '__raftctl_runs node' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs node' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs node' -l tls-ca -r -F -d 'Use TLS, and trust these authorities.'

@@ -52,7 +52,7 @@ public final class EtcdRefusal {
         ? new Problem(
             ErrorCode.DENIED,
             "this certificate, token or user does not allow the request",
-            "use another one, or keys that it permits")
+            "use another one, or keys that begin with its prefix")
         : new Problem(ErrorCode.DENIED, message, "see 'raftctl token --help'");
   }
 

@@ -4,8 +4,6 @@ import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.security.Tokens;
-import io.raftctl.statemachine.access.AccessFile;
-import io.raftctl.statemachine.access.AccessTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -115,12 +113,13 @@ public record ClusterDirectory(Path path) {
 
   private @Nullable String nodeToken() {
     try (Stream<Path> folders = Files.list(path)) {
-      return folders
-          .map(folder -> new AccessFile(folder).read())
-          .filter(table -> table.users().nodeToken() != null)
-          .max(Comparator.comparingLong(AccessTable::changedAt))
-          .map(table -> table.users().nodeToken())
-          .orElse(null);
+      Optional<Path> newest =
+          folders
+              .map(folder -> folder.resolve("node-token"))
+              .filter(Files::exists)
+              .max(Comparator.comparingLong(file -> file.toFile().lastModified()));
+      String token = newest.isPresent() ? Files.readString(newest.get()) : "";
+      return token.isEmpty() ? null : token;
     } catch (IOException | UncheckedIOException gone) {
       return null;
     }

@@ -1,7 +1,6 @@
 package io.raftctl.server;
 
 import io.raftctl.node.Node;
-import io.raftctl.statemachine.access.AccessFile;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.io.IOException;

@@ -28,7 +28,6 @@ import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.statemachine.StateMachine;
-import io.raftctl.statemachine.access.AccessFile;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.store.KeyValueStore;

@@ -43,7 +43,6 @@ import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -90,8 +89,8 @@ public final class NodeServices implements AutoCloseable {
     this.admin = new AdminService(served, peers);
     this.members = new MemberService(served, peers, introduced);
     this.tokens = new TokenService(served, commands, admin);
-    tokens.start(background, InstantSource.system());
-    this.identities = new Identities(node, settings.loginLifetime(), InstantSource.system());
+    tokens.start(background, System::currentTimeMillis);
+    this.identities = new Identities(node, settings.loginLifetime(), System::currentTimeMillis);
     this.requirement = new LeaderRequirement(node, background);
     ownMethods.addAll(new CommandMethods(commands, io).all());
     ownMethods.addAll(new AdminMethods(served, members).all());

@@ -12,19 +12,18 @@ import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySet;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 
 /// Finds the [Permissions] of a certificate, an access token or a user, as this node knows them
 /// now. Any thread may call. The methods throw a [RequestException] if the identity is not valid.
 public final class Identities {
   private final Node node;
-  private final InstantSource clock;
+  private final LongSupplier clockMillis;
   private final Logins logins;
 
   /// The permissions of the users at one revision of their table.
@@ -33,10 +32,11 @@ public final class Identities {
   private volatile Known known = new Known(0, Map.of());
 
   /// @param loginLifetime as in [Logins]
-  public Identities(Node node, Duration loginLifetime, InstantSource clock) {
+  /// @param clockMillis the time since 1970
+  public Identities(Node node, Duration loginLifetime, LongSupplier clockMillis) {
     this.node = node;
-    this.clock = clock;
-    this.logins = new Logins(loginLifetime, clock);
+    this.clockMillis = clockMillis;
+    this.logins = new Logins(loginLifetime, clockMillis);
   }
 
   public Logins logins() {
@@ -66,12 +66,10 @@ public final class Identities {
     if (found == null && !knowsAll) {
       throw RequestException.mayLackTokens();
     }
-    if (found == null || found.hasExpired(clock.millis())) {
+    if (found == null || found.hasExpired(clockMillis.getAsLong())) {
       throw new RequestException(
           ErrorCode.DENIED,
-          found == null
-              ? "the token is unknown or revoked"
-              : "the token has expired at " + Instant.ofEpochMilli(found.endMillis()),
+          found == null ? "the token is unknown or revoked" : "the token has expired",
           "'raftctl token create' makes a new one");
     }
     return permissions(found);
@@ -115,7 +113,7 @@ public final class Identities {
     }
     Known now = known;
     if (now.revision != table.revision()) {
-      now = new Known(table.revision(), new ConcurrentHashMap<>());
+      now = new Known(table.revision(), new ConcurrentSkipListMap<>());
       known = now;
     }
     return now.byUser.computeIfAbsent(name, _ -> permissions(name, user.roles(), table));
@@ -132,7 +130,7 @@ public final class Identities {
             .toList();
     return new Permissions(
         holder,
-        Set.of(ClientRole.READ, ClientRole.WRITE),
+        EnumSet.of(ClientRole.READ, ClientRole.WRITE),
         keysWithout(KeyGrant.Kind.WRITE, grants),
         keysWithout(KeyGrant.Kind.READ, grants),
         "",

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftctl.statemachine.access.UserTable;
 import java.security.MessageDigest;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +26,24 @@ public final class Logins {
           "(" + Pattern.quote(UserTable.LOGIN) + "([0-9a-f]{2,2048})\\.([0-9]{1,18}))\\.(.{64})");
 
   private final long lifetimeMillis;
-  private final InstantSource clock;
+  private final LongSupplier clockMillis;
 
   /// The time at which this node has last seen each signature. Guarded by this object.
   private final LinkedHashMap<String, Long> usedMillis = new LinkedHashMap<>();
 
   /// @param lifetime as in etcd, a token expires at a node that has not seen it for this time
-  public Logins(Duration lifetime, InstantSource clock) {
+  public Logins(Duration lifetime, LongSupplier clockMillis) {
     this.lifetimeMillis = lifetime.toMillis();
-    this.clock = clock;
+    this.clockMillis = clockMillis;
   }
 
   /// @param hash the hash that the user's password has matched
   public String issue(UserTable users, String name, String hash) {
     String claim =
-        UserTable.LOGIN + HexFormat.of().formatHex(name.getBytes(UTF_8)) + "." + clock.millis();
+        UserTable.LOGIN
+            + HexFormat.of().formatHex(name.getBytes(UTF_8))
+            + "."
+            + clockMillis.getAsLong();
     return claim + "." + users.sign(claim + hash);
   }
 
@@ -68,7 +71,7 @@ public final class Logins {
 
   /// @return whether the token has not expired
   private synchronized boolean use(String signature, long issuedMillis) {
-    long now = clock.millis();
+    long now = clockMillis.getAsLong();
     if (now - Math.max(issuedMillis, usedMillis.getOrDefault(signature, 0L)) > lifetimeMillis) {
       return false;
     }

@@ -4,6 +4,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySet;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The permissions of a client, whether it has a certificate, an access token or a user.
 ///
 /// @param holder the client as messages name it, such as `client ann` or `token 3f2a91bc`
-/// @param roles the kinds of requests that it may send
+/// @param roles the kinds of requests that it may send; must not be changed any more
 /// @param prefix the prefix of an access token, from which its keys come; otherwise empty
 /// @param user the user whose roles give the keys. It is empty for a client that Auth would not
 ///   admit, and null for a node or an access token
@@ -23,7 +24,7 @@ public record Permissions(
     KeySet writable,
     String prefix,
     @Nullable String user) {
-  private static final Set<ClientRole> ALL_ROLES = Set.of(ClientRole.values());
+  private static final Set<ClientRole> ALL_ROLES = EnumSet.allOf(ClientRole.class);
 
   /// The permissions of a client without a token, if clients need no identity.
   public static final Permissions ALL = ofAllKeys("everybody", ALL_ROLES, "");
@@ -32,10 +33,11 @@ public record Permissions(
 
   /// The permissions for a request that needs no identity.
   public static final Permissions NONE =
-      new Permissions("anybody", Set.of(), KeySet.NONE, KeySet.NONE, "", "");
+      new Permissions(
+          "anybody", EnumSet.noneOf(ClientRole.class), KeySet.NONE, KeySet.NONE, "", "");
 
   public Permissions {
-    roles = Set.copyOf(roles);
+    roles = Collections.unmodifiableSet(roles);
   }
 
   static Permissions ofAllKeys(String holder, Set<ClientRole> roles, @Nullable String user) {

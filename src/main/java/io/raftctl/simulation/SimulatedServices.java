@@ -30,8 +30,6 @@ import io.raftctl.simulation.invariants.Violation;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.RequestRules;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +73,7 @@ final class SimulatedServices implements Background {
         new Admission(served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.BYTES_MAX);
     LeaderForwarder leader = new LeaderForwarder(served, members, admission, this);
     LeaderLink link = new SimulatedLeaderLink(node, run);
-    Identities identities =
-        new Identities(served, Duration.ZERO, InstantSource.fixed(Instant.EPOCH));
+    Identities identities = new Identities(served, Duration.ZERO, () -> 0);
     access =
         new AccessControl(
             identities,

@@ -33,7 +33,7 @@ class CompletionsTest {
     "'node --ready-file', 'a history;data'",
     "'node --id', ''",
     "'node --tls-mode', 'accept;prefer;require'",
-    "'cert issue --role', 'read;write;operate;break'",
+    "'cert issue --role', 'read;write;operate;break;metrics'",
     "'lease', 'grant;keepalive;revoke;ls'",
     "'get', 'a/1;a/2'",
     "'get -e other:1,other:2', 'other:1,other:2'",

@@ -78,6 +78,8 @@ class NodeProcessTest {
     assertThat(environment)
         .containsOnly(
             entry("HOME", "/h"),
+            entry("RAFTCTL_LOG_FORMAT", "x"),
+            entry("RAFTCTL_LOG_LEVEL", "x"),
             entry("RAFTCTL_ELECTION_TIMEOUT", "x"),
             entry("RAFTCTL_EXEC_TIMEOUT", "x"),
             entry("RAFTCTL_HEARTBEAT", "x"),

@@ -35,7 +35,7 @@ class EntryTextTest {
             text(
                 new SessionCommand.ChangeAccess(
                     RequestHeader.first(ID, 0), new AccessChange.CreateToken(token))))
-        .isEqualTo("change of tokens");
+        .isEqualTo("change of tokens or users");
     Request put =
         new Request.Put(Bytes.of("app/é"), Bytes.of("v".repeat(1000)), 0, false, false, false);
     assertThat(text(new SessionCommand.Plain(ID, RequestFormat.encode(put))))

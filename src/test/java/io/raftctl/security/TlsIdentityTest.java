@@ -68,7 +68,9 @@ class TlsIdentityTest {
     X509Certificate certificate = load().certificate();
     assertThat(certificate).isNotNull();
     CertifiedName names = CertifiedName.of(certificate);
-    assertThat(names).isEqualTo(NODE);
+    assertThat(names)
+        .isEqualTo(
+            new CertifiedName(NODE.nodes(), NODE.clients(), NODE.hosts(), NODE.roles(), "1"));
     assertThat(names.isNode("1", "elsewhere")).isTrue();
     assertThat(names.isNode("2", "10.0.0.1")).isFalse();
   }

@@ -119,7 +119,7 @@ class OperatorLogTest {
                   AdminGrpc.newBlockingStub(server.channel())
                       .changeMembers(ChangeMembersRequest.getDefaultInstance()))
           .hasMessageContaining("node 1 belongs to cluster 'test'");
-      assertThat(server.log).isEmpty();
+      assertThat(server.log).singleElement().asString().startsWith("denied ");
     }
   }
 
@@ -130,7 +130,9 @@ class OperatorLogTest {
       AdminGrpc.AdminBlockingStub admin = AdminGrpc.newBlockingStub(server.channel());
       assertThatThrownBy(() -> admin.block(BlockRequest.getDefaultInstance()))
           .hasMessageContaining("this needs the role 'break'");
-      assertThat(server.log).isEmpty();
+      assertThat(server.log)
+          .hasSize(2)
+          .allMatch(line -> line.matches("denied .* client bob does not have"));
     }
   }
 }

@@ -2,7 +2,6 @@ package io.raftctl.service;
 
 import io.raftctl.node.Node;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /// Makes the access control of a port for clients.
@@ -10,7 +9,7 @@ public final class TestAccess {
   private TestAccess() {}
 
   public static AccessControl of(Node node, boolean needsCertificate, Consumer<String> log) {
-    Identities identities = new Identities(node, Duration.ofMinutes(5), InstantSource.system());
+    Identities identities = new Identities(node, Duration.ofMinutes(5), System::currentTimeMillis);
     return new AccessControl(identities, AccessControl.Port.forClients(needsCertificate), log);
   }
 }

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
 class UserAccessTest {
   private final EchoNode node = new EchoNode(new NodeId("1"));
   private Instant now = Instant.parse("2030-01-01T00:00:00Z");
-  private final Identities identities = new Identities(node, Duration.ofMinutes(5), () -> now);
+  private final Identities identities =
+      new Identities(node, Duration.ofMinutes(5), () -> now.toEpochMilli());
   private final AccessControl plain = port(false, false);
 
   @BeforeEach
@@ -167,7 +168,6 @@ class UserAccessTest {
     assertThatThrownBy(() -> plain.check(with(token), ClientRole.READ))
         .hasMessageContaining("needs the role 'read'");
     now = now.plusSeconds(1);
-    assertThatThrownBy(scraper::checkAgain)
-        .hasMessage("the token has expired at 2030-01-01T00:00:01Z");
+    assertThatThrownBy(scraper::checkAgain).hasMessage("the token has expired");
   }
 }

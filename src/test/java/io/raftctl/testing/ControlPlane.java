@@ -116,9 +116,10 @@ public final class ControlPlane implements AutoCloseable {
         start(
             "kube-apiserver",
             """
-            --bind-address=127.0.0.1 --secure-port=%d --advertise-address=%s --endpoint-reconciler-type=none
-            --etcd-servers=%s --etcd-cafile=pki/etcd/ca.crt
-            --etcd-certfile=pki/apiserver-etcd-client.crt --etcd-keyfile=pki/apiserver-etcd-client.key
+            --bind-address=127.0.0.1 --secure-port=%d --advertise-address=%s
+            --endpoint-reconciler-type=none --etcd-servers=%s --etcd-cafile=pki/etcd/ca.crt
+            --etcd-certfile=pki/apiserver-etcd-client.crt
+            --etcd-keyfile=pki/apiserver-etcd-client.key
             --tls-cert-file=pki/apiserver.crt --tls-private-key-file=pki/apiserver.key
             --service-account-key-file=pki/sa.pub --service-account-signing-key-file=pki/sa.key
             --service-account-issuer=https://kubernetes.default.svc --token-auth-file=tokens.csv

@@ -34,18 +34,17 @@ public final class NodeCommand extends Subcommand {
 
   @Override
   protected String help() {
-    return
-"""
+    return """
     Run one node of a cluster until it is stopped.
 
-    RAFTCTL_DATA_DIR sets --data-dir, and so on (docs/operate/operating.md). SIGTERM stops the node.
+    RAFTCTL_DATA_DIR sets --data-dir, and so on. SIGTERM and Ctrl-C stop the node cleanly.
     Exit codes: 2 wrong settings; 5 removed or not admitted; 6 a port, a file or the disk failed.
 
     Examples:
       raftctl node --exec 'BC_LINE_LENGTH=0 bc -l 2>&1'   # see docs/use/exec.md
       raftctl node --id 4 --listen 127.0.0.1:8084 --http 127.0.0.1:9094 --join 127.0.0.1:8081
       raftctl node --id 2 --http 127.0.0.1:9092 --peers 1=127.0.0.1:8081,2=127.0.0.1:8082
-""";
+    """;
   }
 
   @Override

@@ -17,10 +17,10 @@ import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /// Lists, creates and revokes access tokens, on the leader. A change waits until all nodes that can
 /// be reached use it, or until the time of the request is over.
@@ -31,12 +31,12 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
   private static final Duration EXPIRED_KEPT = Duration.ofHours(1);
 
   /// Lets this node remove expired tokens whenever it leads.
-  public void start(Background background, InstantSource clock) {
+  public void start(Background background, LongSupplier clockMillis) {
     background.every(
         EXPIRY_INTERVAL,
         () -> {
           if (served.node().status().leads()) {
-            long past = clock.millis() - EXPIRED_KEPT.toMillis();
+            long past = clockMillis.getAsLong() - EXPIRED_KEPT.toMillis();
             served.node().access().all().stream()
                 .filter(token -> token.hasExpired(past))
                 .limit(100)

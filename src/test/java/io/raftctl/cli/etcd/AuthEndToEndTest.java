@@ -141,7 +141,7 @@ class AuthEndToEndTest {
     enable();
     Await.until(
         "the node has copied its users",
-        () -> members.tryCtl(members.client(1), ANN + "get app/a").exit() == 0);
+        () -> Files.size(folder.resolve("data1/member/node-token")) > 0);
     members.close();
     members.launch(1);
     Await.until("it is live", () -> status(members.client(1), "/livez", "").equals("200"));
@@ -181,6 +181,8 @@ class AuthEndToEndTest {
     assertThat(token).matches("login[.0-9a-f]+");
     String header = "-H 'Authorization: " + token + "'";
     assertThat(status(members.client(4), "/kv/app/d", header)).isEqualTo("200");
+    String asNode = "-H \"Authorization: $(cat data1/member/node-token)\" -d '{\"name\":\"host\"}'";
+    assertThat(status(members.client(1), "/v3/auth/user/changepw", asNode)).isEqualTo("200");
     own("snapshot save backup --user root --password-file root").assertExit(0);
 
     members.close();

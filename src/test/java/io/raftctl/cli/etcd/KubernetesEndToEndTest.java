@@ -123,7 +123,8 @@ class KubernetesEndToEndTest {
   private void watch() throws Exception {
     String path =
         SMALL
-            + "&watch=1&sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan";
+            + "&watch=1&sendInitialEvents=true"
+            + "&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan";
     Stream<String> lines =
         kubernetes.send("GET", path, "", HttpResponse.BodyHandlers.ofLines()).body();
     var _ =
@@ -143,8 +144,10 @@ class KubernetesEndToEndTest {
         "POST",
         "/apis/apps/v1/namespaces/default/deployments",
         """
-        {"metadata": {"name": "web"}, "spec": {"replicas": 5, "selector": {"matchLabels": {"app": "web"}},
-         "template": {"metadata": {"labels": {"app": "web"}}, "spec": {"containers": [{"name": "c", "image": "none"}]}}}}
+        {"metadata": {"name": "web"},
+         "spec": {"replicas": 5, "selector": {"matchLabels": {"app": "web"}},
+          "template": {"metadata": {"labels": {"app": "web"}},
+           "spec": {"containers": [{"name": "c", "image": "none"}]}}}}
         """);
     Await.until(
         "five pods wait for a node",

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +66,8 @@ class EtcdComparisonTest {
 
   /// The number of calls that the watches of one stream see.
   private static final int CALLS_OF_A_STREAM = 50;
+
+  @Parameter String release;
 
   private static Etcd etcd;
   private static ThreeNodes nodes;

@@ -94,11 +94,13 @@ class JsonGatewayTest {
   }
 
   @Test
-  void usersAndRolesAreUnimplemented() throws Exception {
+  void usersAndRolesHaveTheirPaths() throws Exception {
+    assertThat(answer(node(0), "/v3/auth/role/add", "{\"name\":\"app\"}")).startsWith("200 ");
     for (String version : List.of("/v3", "/v3beta")) {
-      assertThat(answer(node(1), version + "/auth/user/list", "{}"))
-          .startsWith("501 {\"error\":\"users");
+      assertThat(answer(node(1), version + "/auth/role/list", "{}"))
+          .endsWith("\"roles\":[\"app\"]}");
     }
+    assertThat(answer(node(1), "/v3/auth/authenticate", "{}")).startsWith("412 ");
   }
 
   @Test

@@ -90,9 +90,9 @@ class AccessTableTest {
                 + "000472656164");
     assertThat(AccessFormat.read(in(bytes.toByteArray()))).isEqualTo(table);
     byte[] later = bytes.toByteArray();
-    later[3] = 2;
+    later[3] = 3;
     assertThatThrownBy(() -> AccessFormat.read(in(later)))
-        .hasMessageContaining("tokens of version 2");
+        .hasMessageContaining("tokens of version 3");
   }
 
   private static DataInputStream in(byte[] bytes) {

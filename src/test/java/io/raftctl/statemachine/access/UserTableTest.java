@@ -9,11 +9,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// `AuthComparisonTest` compares the other rules with those of etcd.
 class UserTableTest {
@@ -72,25 +69,6 @@ class UserTableTest {
               AccessFormat.readChange(
                   new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()))))
           .isEqualTo(change);
-    }
-  }
-
-  @Test
-  void copyComesBackAndADamagedOneAdmitsNobody(@TempDir Path folder) throws IOException {
-    AccessFile copy = new AccessFile(folder);
-    assertThat(copy.read()).isEqualTo(AccessTable.EMPTY);
-    copy.write(table);
-    assertThat(copy.read()).isEqualTo(table);
-
-    byte[] intact = Files.readAllBytes(folder.resolve("access"));
-    for (int at = 0; at < intact.length; at++) {
-      byte[] damaged = intact.clone();
-      damaged[at] ^= 1;
-      Files.write(folder.resolve("access"), damaged);
-      UserTable users = copy.read().users();
-
-      assertThat(users.isEnabled()).isTrue();
-      assertThat(users.users()).isEmpty();
     }
   }
 }

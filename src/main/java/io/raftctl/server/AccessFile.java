@@ -1,12 +1,18 @@
-package io.raftctl.statemachine.access;
+package io.raftctl.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.FileReplacement;
+import io.raftctl.statemachine.access.AccessFormat;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.access.UserTable;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -17,8 +23,10 @@ import org.pcollections.TreePMap;
 /// A node that starts applies its log only once it has a leader. Until then it would not know that
 /// Auth is on, so it admits clients by this copy.
 ///
+/// The file `node-token` beside it lets the owner of the directory send requests as a node.
+///
 /// @param directory the data directory
-public record AccessFile(Path directory) {
+record AccessFile(Path directory) {
   /// Takes the place of a damaged copy: Auth is on, and there is no user.
   private static final AccessTable CLOSED =
       new AccessTable(
@@ -31,7 +39,7 @@ public record AccessFile(Path directory) {
   }
 
   /// The empty table if there is no copy.
-  public AccessTable read() {
+  AccessTable read() {
     if (!Files.exists(file())) {
       return AccessTable.EMPTY;
     }
@@ -46,12 +54,16 @@ public record AccessFile(Path directory) {
     }
   }
 
-  public void write(AccessTable table) throws IOException {
+  void write(AccessTable table) throws IOException {
     try (FileReplacement replacement = FileReplacement.of(file())) {
       CRC32C checksum = new CRC32C();
       var out = new DataOutputStream(new CheckedOutputStream(replacement.content(), checksum));
       AccessFormat.write(table, out);
       out.writeLong(checksum.getValue());
+      replacement.finishDurably();
+    }
+    try (FileReplacement replacement = FileReplacement.of(directory.resolve("node-token"))) {
+      replacement.content().write(Objects.toString(table.users().nodeToken(), "").getBytes(UTF_8));
       replacement.finishDurably();
     }
   }
