@@ -134,7 +134,7 @@ class TlsEndToEndTest {
     ProcessRun stream = nodes.script(script).run();
     assertThat(stream.out()).as(stream.err()).isEqualTo("OK\n");
     stream.assertExit(5);
-    assertThat(nodes.log("1"))
+    assertThat(nodes.log("n1"))
         .contains("warn node 1: denied etcdserverpb.KV/Range for user ann at 127.0.0.1");
   }
 
