@@ -65,6 +65,10 @@ class AuthComparisonTest {
   private final Random random = new Random(SEED);
   private final RandomCalls calls = new RandomCalls(random);
 
+  /// The one range that permissions have for each key. Among several ranges with the same first
+  /// key, etcd replaces only the first one, and adds the others a second time.
+  private final Map<ByteString, ByteString> ends = new HashMap<>();
+
   /// A server with the tokens that it has issued, and its errors at logins, by user.
   private record Server(
       List<? extends Channel> nodes, Map<String, String> tokens, Map<String, String> refusals) {}
@@ -173,7 +177,7 @@ class AuthComparisonTest {
     // Only root has the role root, for which etcd 3.6 shows other permissions than 3.5.
     String other = role.equals("root") ? "r3" : role;
     ByteString key = calls.key();
-    ByteString end = calls.end();
+    ByteString end = ends.computeIfAbsent(key, _ -> calls.end());
     return switch (random.nextInt(40)) {
       case 0 -> AuthDisableRequest.getDefaultInstance();
       case 1, 2, 3, 4 -> AuthEnableRequest.getDefaultInstance();
