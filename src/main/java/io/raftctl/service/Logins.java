@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// accepts it, and a login needs neither an entry in the log nor a quorum. The signature includes
 /// the hash of the password, so a new password ends all logins of the user.
 public final class Logins {
-  /// A token that is older than its lifetime and not among so many of the last ones has expired.
+  /// The number of tokens whose last use a node remembers. Others expire by their age alone.
   private static final int USED_MAX = 10_000;
 
   private static final Pattern TOKEN =

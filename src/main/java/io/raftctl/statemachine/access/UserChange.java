@@ -34,11 +34,18 @@ public record UserChange(Kind kind, String name, String value, KeyGrant keys)
 
   /// @throws IllegalArgumentException if a text is too long
   public UserChange {
-    int length = Math.max(name.length(), value.length());
-    if (length > CHARS_MAX) {
+    name = requireShort(name);
+    value = requireShort(value);
+  }
+
+  /// @throws IllegalArgumentException if the name or the hash is too long
+  public static String requireShort(String text) {
+    if (text.length() > CHARS_MAX) {
       throw new IllegalArgumentException(
-          "a name or a hash can have at most %d characters, not %d".formatted(CHARS_MAX, length));
+          "a name or a hash can have at most %d characters, not %d"
+              .formatted(CHARS_MAX, text.length()));
     }
+    return text;
   }
 
   public UserChange(Kind kind, String name, String value) {

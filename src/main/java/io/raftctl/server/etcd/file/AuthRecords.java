@@ -146,6 +146,6 @@ public final class AuthRecords {
   }
 
   private static String limited(String text) {
-    return new UserChange(UserChange.Kind.USER_ADD, text, "").name();
+    return UserChange.requireShort(text);
   }
 }
