@@ -5,7 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /// The two sides of a connection, as the extended key usage of a certificate names them (RFC 5280,
-/// §4.2.1.12). A node needs both.
+/// §4.2.1.12). A node with one certificate needs both.
 public enum CertificateUse {
   SERVER("1.3.6.1.5.5.7.3.1"),
   CLIENT("1.3.6.1.5.5.7.3.2");

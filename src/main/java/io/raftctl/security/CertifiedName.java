@@ -97,6 +97,11 @@ public record CertifiedName(
   }
 
   public static CertifiedName of(X509Certificate certificate) {
+    return of(certificate, CertificateUse.SERVER.isAllowedBy(certificate));
+  }
+
+  /// @param mayBeOfNode false if the certificate names a client, whichever hosts or nodes it lists
+  public static CertifiedName of(X509Certificate certificate, boolean mayBeOfNode) {
     List<String> nodes = new ArrayList<>();
     List<String> clients = new ArrayList<>();
     List<String> hosts = new ArrayList<>();
@@ -128,7 +133,7 @@ public record CertifiedName(
       // Certificates of other authorities may name a client only in their subject.
       clients.add(subject);
     }
-    if (!CertificateUse.SERVER.isAllowedBy(certificate)) {
+    if (!mayBeOfNode) {
       nodes.clear();
       if (clients.isEmpty()) {
         clients.add(subject.isEmpty() ? String.join(", ", hosts) : subject);

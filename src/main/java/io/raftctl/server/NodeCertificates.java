@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,7 +23,7 @@ final class NodeCertificates {
   private static final Duration CHECKS = Duration.ofMinutes(1);
   private static final Duration REPETITIONS = Duration.ofDays(1);
 
-  private final @Nullable TlsIdentity ofPeers;
+  private final @Nullable NodeTls tls;
   private final List<TlsIdentity> all;
 
   // Only one thread calls `check`, which owns these fields.
@@ -30,12 +31,13 @@ final class NodeCertificates {
   private Instant loggedAt = Instant.EPOCH;
 
   NodeCertificates(NodeSettings settings) {
-    NodeTls tls = settings.tls();
-    this.ofPeers = tls == null ? null : tls.identity();
+    this.tls = settings.tls();
+    Stream<TlsIdentity> ofPeers =
+        tls == null ? Stream.empty() : Stream.of(tls.identity(), tls.outgoing());
     Stream<TlsIdentity> others =
         Stream.concat(settings.etcd().clients().stream(), settings.etcd().monitoring().stream())
             .flatMap(port -> Stream.ofNullable(port.identity()));
-    this.all = Stream.concat(Stream.ofNullable(ofPeers), others).toList();
+    this.all = Stream.concat(ofPeers, others).toList();
   }
 
   /// For each file with a certificate of this node, the certificate that ends first: the node's
@@ -77,17 +79,20 @@ final class NodeCertificates {
                 problems.add(expiry(file, certificate, now));
               }
             });
-    if (ofPeers != null && lacksAUse(ofPeers.certificate())) {
-      problems.add(
-          ("other nodes refuse the certificate in %s; its extended key usage needs both"
-                  + " serverAuth and clientAuth")
-              .formatted(ofPeers.files().certificate()));
+    if (tls != null) {
+      checkUse(tls.identity(), CertificateUse.SERVER, problems);
+      checkUse(tls.outgoing(), CertificateUse.CLIENT, problems);
     }
     return problems;
   }
 
-  private static boolean lacksAUse(@Nullable X509Certificate own) {
-    return own != null && !Stream.of(CertificateUse.values()).allMatch(use -> use.isAllowedBy(own));
+  private static void checkUse(TlsIdentity identity, CertificateUse use, List<String> problems) {
+    X509Certificate own = identity.certificate();
+    if (own != null && !use.isAllowedBy(own)) {
+      problems.add(
+          "other nodes refuse the certificate in %s; its extended key usage needs %sAuth"
+              .formatted(identity.files().certificate(), use.name().toLowerCase(Locale.ROOT)));
+    }
   }
 
   private static String expiry(String file, X509Certificate certificate, Instant now) {

@@ -78,6 +78,9 @@ final class NodePorts {
               refused.run();
               log.warn(refusal);
             });
+    if (settings.tls() instanceof NodeTls own && own.hasTwoCertificates()) {
+      tls.ignoreUse();
+    }
     String option = option("--listen", "--listen-peer-urls");
     return open(peers, settings.listen(), option, access, tls);
   }

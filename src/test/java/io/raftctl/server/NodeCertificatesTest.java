@@ -149,7 +149,7 @@ class NodeCertificatesTest {
       assertThat(TlsFailure.ownCertificate(client)).contains("lacks clientAuth");
     }
     new NodeCertificates(settings(client, TlsVersion.TLS_1_2)).check(Instant.now(), log::add);
-    assertThat(log).singleElement().asString().contains("needs both serverAuth and clientAuth");
+    assertThat(log).singleElement().asString().contains("needs clientAuth");
   }
 
   private static SSLSocket connect(TlsIdentity client, Address port, String suite)

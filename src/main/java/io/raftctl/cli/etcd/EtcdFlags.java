@@ -33,6 +33,8 @@ final class EtcdFlags {
           "client-cert-auth",
           "peer-cert-file",
           "peer-key-file",
+          "peer-client-cert-file",
+          "peer-client-key-file",
           "peer-trusted-ca-file",
           "peer-client-cert-auth",
           "tls-min-version",
@@ -148,9 +150,6 @@ final class EtcdFlags {
             "password")) {
       refuse("discovery-" + setting, "", names);
     }
-    String both = "use a --peer-cert-file for servers and clients";
-    refuse("peer-client-cert-file", "", both);
-    refuse("peer-client-key-file", "", both);
     refuse("peer-skip-client-san-verification", "false", "put each host into its certificate");
     refuse("enable-v2", "false", "use clients of version 3 of the API");
     refuse("experimental-enable-v2v3", "", "use clients of version 3 of the API");

@@ -65,7 +65,7 @@ final class FlagSettings {
     EtcdUrl listen = flags.parse("listen-peer-urls", PEER_URL, EtcdUrl::parseOne);
     NodeTls tls = files.ofMembers(listen);
     if (tls != null) {
-      TlsIdentity.useInProcess(tls.identity()); // Also for the request to the members, below.
+      TlsIdentity.useInProcess(tls.outgoing()); // Also for the request to the members, below.
     }
     Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
     InitialMembers member = InitialMembers.of(flags, listen.isTls(), data);

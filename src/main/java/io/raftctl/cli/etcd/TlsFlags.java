@@ -47,9 +47,13 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
   ///
   /// @throws ClusterException if a file is missing or unusable
   @Nullable NodeTls ofMembers(EtcdUrl listen) throws ClusterException {
-    return listen.isTls()
-        ? new NodeTls(identity("peer-", "peer-trusted-ca-file"), NodeTls.Mode.REQUIRE, lowest())
-        : null;
+    if (!listen.isTls()) {
+      return null;
+    }
+    TlsIdentity identity = identity("peer-", "peer-trusted-ca-file");
+    boolean hasTwo = flags.has("peer-client-cert-file") || flags.has("peer-client-key-file");
+    TlsIdentity outgoing = hasTwo ? identity("peer-client-", "peer-trusted-ca-file") : identity;
+    return new NodeTls(identity, outgoing, NodeTls.Mode.REQUIRE, lowest());
   }
 
   private TlsVersion lowest() throws ClusterException {
@@ -64,7 +68,7 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
     } catch (IOException e) {
       throw ClusterException.local(
           String.valueOf(e.getMessage()),
-          "check --%1$scert-file, --%1$skey-file and --%1$strusted-ca-file".formatted(prefix));
+          "check --%1$scert-file, --%1$skey-file and --%2$s".formatted(prefix, authorities));
     }
   }
 

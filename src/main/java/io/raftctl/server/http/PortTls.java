@@ -8,6 +8,7 @@ import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.transport.grpc.RateLimitedLog;
+import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -25,6 +26,7 @@ public final class PortTls {
 
   private final boolean plain;
   private final RateLimitedLog refusals;
+  private boolean ignoresUse;
 
   private PortTls(@Nullable TlsConnections secured, boolean plain, Consumer<String> log) {
     this.secured = secured;
@@ -55,6 +57,11 @@ public final class PortTls {
   /// @param log takes a line when a connection is refused, at a limited rate
   public static PortTls none(Consumer<String> log) {
     return new PortTls(null, true, log);
+  }
+
+  /// Lets a certificate that is only for clients name a node. Call it before the port opens.
+  public void ignoreUse() {
+    ignoresUse = true;
   }
 
   boolean acceptsTls() {
@@ -92,6 +99,8 @@ public final class PortTls {
               SSLException failure = done.cause() == null ? null : TlsFailure.in(done.cause());
               if (failure != null) {
                 failed(ctx.channel(), failure, secured.identity());
+              } else if (ignoresUse) {
+                ShownCertificate.ignoreUse(handler.engine().getSession());
               }
             });
     return handler;

@@ -32,6 +32,16 @@ public final class ShownCertificate implements ServerInterceptor {
         : Contexts.interceptCall(Context.current().withValue(NAME, name), call, headers, next);
   }
 
+  /// Lets the certificate of a new connection name a node, even if it is not for servers.
+  public static void ignoreUse(SSLSession session) {
+    try {
+      X509Certificate shown = (X509Certificate) session.getPeerCertificates()[0];
+      session.putValue(KEPT, CertifiedName.of(shown, true));
+    } catch (SSLPeerUnverifiedException e) {
+      // The client has shown no certificate.
+    }
+  }
+
   /// The names in the certificate of the other side; null if it has shown none.
   public static @Nullable CertifiedName name(@Nullable SSLSession session) {
     if (session == null) {

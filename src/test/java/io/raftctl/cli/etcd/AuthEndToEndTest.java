@@ -2,6 +2,7 @@ package io.raftctl.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
@@ -195,5 +196,37 @@ class AuthEndToEndTest {
     members.start(1, 2, 3);
     assertRulesHold();
     assertThat(status(members.client(1), "/kv/app/d", header)).isEqualTo("403");
+  }
+
+  /// The second certificate of a member must also stand for it when it passes on a request.
+  @Test
+  void membersHaveOneCertificateForEachUse() throws Exception {
+    CertificateAuthority.create(folder);
+    String script =
+        """
+        for use in server client; do
+          openssl req -x509 -CA ca.crt -CAkey ca.key -newkey ec -pkeyopt ec_paramgen_curve:P-256 \\
+            -nodes -keyout $use.key -out $use.crt -subj /CN=$use -days 100 \\
+            -addext basicConstraints=CA:FALSE -addext subjectAltName=IP:127.0.0.1 \\
+            -addext extendedKeyUsage=${use}Auth
+        done
+        """;
+    ProcessRun.Order.of(folder, "sh", "-ec", script).run().assertExit(0);
+    members = new EtcdMembers(folder, "https");
+    members.flags =
+        List.of(
+            "--cert-file=server.crt",
+            "--key-file=server.key",
+            "--peer-cert-file=server.crt",
+            "--peer-key-file=server.key",
+            "--peer-client-cert-file=client.crt",
+            "--peer-client-key-file=client.key",
+            "--peer-trusted-ca-file=ca.crt");
+    members.clientFlags = List.of("--cacert=ca.crt");
+
+    enable();
+
+    assertRulesHold();
+    assertThat(members.log(1)).doesNotContain("refuse");
   }
 }
