@@ -3,7 +3,7 @@ groups:
   - name: raftctl
     rules:
       - alert: RaftctlNodeDown
-        expr: up == 0 and on (job) count by (job) (last_over_time(raftctl_term[1h]))
+        expr: up == 0 and on (job) count by (job) (last_over_time(raftctl_term[1w]))
         for: 1m
         labels: {severity: warning}
         annotations:

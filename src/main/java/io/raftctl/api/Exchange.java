@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +62,7 @@ public final class Exchange {
   private final byte @Nullable [] body;
   private final Deadline deadline;
   private final boolean streams;
+  private Map<String, String> headers = Map.of();
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
   /// Leaves UNSENT once: to SENT before the byte that completes the request is written, or to
@@ -90,6 +92,14 @@ public final class Exchange {
   public static Exchange start(
       Address node, String path, byte @Nullable [] body, Deadline deadline) {
     return new Exchange(node, path, body, deadline, false).started();
+  }
+
+  /// The same, with further headers.
+  public static Exchange start(
+      Address node, String path, Map<String, String> headers, byte[] body, Deadline deadline) {
+    Exchange exchange = new Exchange(node, path, body, deadline, false);
+    exchange.headers = headers;
+    return exchange.started();
   }
 
   /// The same, for an answer that is read while it arrives. The time until the deadline applies
@@ -208,6 +218,7 @@ public final class Exchange {
             ? SingleRequest.open(node.toString(), path)
             : SingleRequest.openPost(node.toString(), path, body.length);
     connection = open;
+    headers.forEach(open::setRequestProperty);
     open.setConnectTimeout(millis(deadline.atMost(CONNECT_MAX)));
     open.setReadTimeout(millis(deadline));
     if (!streams) {

@@ -23,7 +23,9 @@ public final class UserLogin {
   private final String user;
   private final String password;
   private @Nullable String token;
-  private Deadline renewal = Deadline.after(RENEWAL);
+
+  /// The time of the next login.
+  Deadline renewal = Deadline.after(RENEWAL);
 
   /// Logs in.
   ///

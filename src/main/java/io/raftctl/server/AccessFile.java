@@ -26,7 +26,7 @@ import org.pcollections.TreePMap;
 /// The file `node-token` beside it lets the owner of the directory send requests as a node.
 ///
 /// @param directory the data directory
-record AccessFile(Path directory) {
+public record AccessFile(Path directory) {
   /// Takes the place of a damaged copy: Auth is on, and there is no user.
   private static final AccessTable CLOSED =
       new AccessTable(
@@ -54,7 +54,7 @@ record AccessFile(Path directory) {
     }
   }
 
-  void write(AccessTable table) throws IOException {
+  public void write(AccessTable table) throws IOException {
     try (FileReplacement replacement = FileReplacement.of(file())) {
       CRC32C checksum = new CRC32C();
       var out = new DataOutputStream(new CheckedOutputStream(replacement.content(), checksum));

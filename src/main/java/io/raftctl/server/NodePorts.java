@@ -53,11 +53,12 @@ final class NodePorts {
     this.log = log;
     this.taken = taken;
     NodeTls tls = settings.tls();
-    boolean needsProof = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
+    boolean needsCredentials = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
     this.access =
         new AccessControl(
             routes.services().identities(),
-            new AccessControl.Port(needsProof, !settings.etcd().isOfEtcdCommand(), this::isOfNode),
+            new AccessControl.Port(
+                needsCredentials, !settings.etcd().isOfEtcdCommand(), this::isOfNode),
             log);
   }
 

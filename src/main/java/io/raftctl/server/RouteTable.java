@@ -106,8 +106,9 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
         blocking("POST /v1/tokens", OPERATE, admin::createToken),
         blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
         blocking("POST /v1/delay", BREAK, admin::delay),
-        blocking("POST /v1/block", BREAK, (request, _) -> admin.changeLinks(request, true)),
-        blocking("POST /v1/unblock", BREAK, (request, _) -> admin.changeLinks(request, false)));
+        blocking("POST /v1/block", BREAK, (request, it) -> admin.changeLinks(request, it, true)),
+        blocking(
+            "POST /v1/unblock", BREAK, (request, it) -> admin.changeLinks(request, it, false)));
   }
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.

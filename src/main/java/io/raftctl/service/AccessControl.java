@@ -19,11 +19,11 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
 
   /// The rules of a port.
   ///
-  /// @param needsProof whether each client needs a certificate or a token
-  /// @param takesPasswords whether a login counts as such a proof
+  /// @param needsCredentials whether each client needs a certificate or a token
+  /// @param takesPasswords whether a login is enough for that
   /// @param isOfNode whether a certificate stands for a node here, and not for a user
   public record Port(
-      boolean needsProof, boolean takesPasswords, Predicate<CertifiedName> isOfNode) {
+      boolean needsCredentials, boolean takesPasswords, Predicate<CertifiedName> isOfNode) {
     /// A port for clients only. As in etcd, a password does not replace a certificate.
     public static Port forClients(boolean needsCertificate) {
       return new Port(needsCertificate, false, _ -> false);
@@ -65,9 +65,9 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
     return new Caller(entrance, Permissions.NONE, check);
   }
 
-  /// @throws RequestException if the port needs a proof, and the client has no certificate
+  /// @throws RequestException if the port needs credentials, and the client has no certificate
   public void requireCertificate(Credentials client) {
-    if (port.needsProof && client.certificate() == null) {
+    if (port.needsCredentials && client.certificate() == null) {
       throw new RequestException(
           ErrorCode.DENIED,
           "this cluster answers only clients with a certificate or a token",
@@ -76,20 +76,18 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
   }
 
   public static void requireRole(Permissions permissions, ClientRole needed) {
-    if (!permissions.allow(needed) && permissions.isUser()) {
-      throw Refusal.PERMISSION_DENIED.explainedAs(
-          ErrorCode.DENIED,
-          "this needs the role '%s', which %s does not have"
-              .formatted(needed.text(), permissions.holder()),
-          "use a user with the role root, and a certificate that has this role or none");
+    if (permissions.allow(needed)) {
+      return;
     }
-    if (!permissions.allow(needed)) {
-      throw new RequestException(
-          ErrorCode.DENIED,
-          "this needs the role '%s', which %s does not have"
-              .formatted(needed.text(), permissions.holder()),
-          "use a certificate or a token with --role " + needed.text());
+    String message =
+        "this needs the role '%s', which %s does not have"
+            .formatted(needed.text(), permissions.holder());
+    if (permissions.isUser()) {
+      String hint = "use a user with the role root, and a certificate that has this role or none";
+      throw Refusal.PERMISSION_DENIED.explainedAs(ErrorCode.DENIED, message, hint);
     }
+    throw new RequestException(
+        ErrorCode.DENIED, message, "use a certificate or a token with --role " + needed.text());
   }
 
   /// Whether requests that need this role are acts of an operator.
@@ -107,7 +105,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
         !permissions.equals(Permissions.ALL)
             && !permissions.equals(Permissions.NODE)
             && client.onBehalfOf() == null;
-    if (isNamed && !isOfNode(client, request)) {
+    if (isNamed && !isRequestOfNode(client, request)) {
       String front =
           details.length() <= DETAILS_CHARS_MAX
               ? details
@@ -118,7 +116,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
 
   /// Whether a node sent the request. Such requests are not logged: a joining node sends several a
   /// second, and a node that passes on a request has already logged it.
-  private static boolean isOfNode(Credentials client, String request) {
+  private static boolean isRequestOfNode(Credentials client, String request) {
     CertifiedName certificate = client.certificate();
     return client.token() == null
         && certificate != null
@@ -134,7 +132,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
       try {
         return identities.ofToken(token, client.isPrivate());
       } catch (RequestException refusal) {
-        if (!client.isCookie() || (client.certificate() == null && port.needsProof)) {
+        if (!client.isCookie() || (client.certificate() == null && port.needsCredentials)) {
           throw refusal;
         }
         token = null;
@@ -145,7 +143,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
       requireCertificate(client);
     }
     if (!hasAuth) {
-      return certificate != null && port.needsProof
+      return certificate != null && port.needsCredentials
           ? Identities.ofCertificate(certificate)
           : Permissions.ALL;
     }

@@ -153,7 +153,7 @@ public record Admission(
   void checkUser(Caller caller) {
     if (node.access().users().isUsed() && !caller.permissions().equals(Permissions.NODE)) {
       if (node.status().leads() && !node.hasCaughtUp()) {
-        throw RequestException.mayLackTokens();
+        throw RequestException.notCaughtUp();
       }
       caller.checkAgain();
     }

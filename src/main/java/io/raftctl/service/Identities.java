@@ -55,16 +55,17 @@ public final class Identities {
   }
 
   Permissions ofToken(String token, boolean isPrivate) {
-    if (!isPrivate) {
+    boolean knowsAll = node.hasCaughtUp(); // Asked first, because the token may arrive meanwhile.
+    AccessToken found = node.access().ofHash(Tokens.hash(token));
+    // A token for metrics reads no keys, and Prometheus has no other identity without TLS.
+    if (!isPrivate && (found == null || permissions(found).allow(ClientRole.READ))) {
       throw new RequestException(
           ErrorCode.DENIED,
           "a token was sent in plain text, so others may know it",
           "revoke it with 'raftctl token revoke', and use TLS");
     }
-    boolean knowsAll = node.hasCaughtUp(); // Asked first, because the token may arrive meanwhile.
-    AccessToken found = node.access().ofHash(Tokens.hash(token));
     if (found == null && !knowsAll) {
-      throw RequestException.mayLackTokens();
+      throw RequestException.notCaughtUp();
     }
     if (found == null || found.hasExpired(clockMillis.getAsLong())) {
       throw new RequestException(
@@ -96,7 +97,7 @@ public final class Identities {
     if (Logins.areEqual(users.nodeToken(), token)) {
       return Permissions.NODE;
     }
-    throw knowsAll ? Refusal.INVALID_LOGIN.exception() : RequestException.mayLackTokens();
+    throw knowsAll ? Refusal.INVALID_LOGIN.exception() : RequestException.notCaughtUp();
   }
 
   Permissions ofUser(String name) {
@@ -131,16 +132,16 @@ public final class Identities {
     return new Permissions(
         holder,
         EnumSet.of(ClientRole.READ, ClientRole.WRITE),
-        keysWithout(KeyGrant.Kind.WRITE, grants),
-        keysWithout(KeyGrant.Kind.READ, grants),
+        keysAllowing(KeyGrant.Kind.READ, grants),
+        keysAllowing(KeyGrant.Kind.WRITE, grants),
         "",
         name);
   }
 
-  private static KeySet keysWithout(KeyGrant.Kind other, List<KeyGrant> grants) {
+  private static KeySet keysAllowing(KeyGrant.Kind use, List<KeyGrant> grants) {
     return KeySet.of(
         grants.stream()
-            .filter(grant -> grant.kind() != other)
+            .filter(grant -> grant.kind() == use || grant.kind() == KeyGrant.Kind.READ_WRITE)
             .map(
                 grant -> new KeyRange(Bytes.wrap(grant.startBytes()), Bytes.wrap(grant.endBytes())))
             .toList());

@@ -119,6 +119,7 @@ public enum Refusal {
     return new RequestException(new Problem(ownCode, message, ownHint), this, text);
   }
 
+  /// A joining node compares the message that it gets with this one, so it must not change.
   public static RequestException withoutUser() {
     return USER_EMPTY.explainedAs(
         ErrorCode.DENIED,

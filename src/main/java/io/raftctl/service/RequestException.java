@@ -43,7 +43,7 @@ public final class RequestException extends RuntimeException {
 
   /// Shortens a message and replaces control characters. A message may quote a client, and is sent
   /// in one line or in a header of gRPC.
-  static String oneLine(String message) {
+  public static String oneLine(String message) {
     String front =
         message.length() <= MESSAGE_CHARS_MAX
             ? message
@@ -75,10 +75,10 @@ public final class RequestException extends RuntimeException {
   }
 
   /// The answer of a node that has not caught up ([io.raftctl.node.Node#hasCaughtUp]).
-  public static RequestException mayLackTokens() {
+  public static RequestException notCaughtUp() {
     return new RequestException(
         ErrorCode.UNAVAILABLE,
-        "this node may lack the latest entries, so it may not know all tokens",
+        "this node has not caught up, so it may not know all tokens and users",
         "try again, or ask another node");
   }
 

@@ -238,6 +238,8 @@ class LauncherEndToEndTest extends InstalledLauncher {
       assertThat(world.out())
           .contains("+UseSerialGC", "Tier4CompileThreshold")
           .doesNotContain("TieredStopAtLevel");
+      ProcessRun hashes = raftctl("snapshot").with("RAFTCTL_JAVA_HOME", java.toString()).run();
+      assertThat(hashes.out()).contains("+UseSerialGC").doesNotContain("TieredStopAtLevel");
       ProcessRun run = raftctl("get", "node").with("RAFTCTL_JAVA_HOME", java.toString()).run();
       assertThat(run.out()).contains("+UseSerialGC").contains("TieredStopAtLevel=1");
     }

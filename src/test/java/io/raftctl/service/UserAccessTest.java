@@ -43,10 +43,10 @@ class UserAccessTest {
     node.close();
   }
 
-  private AccessControl port(boolean needsProof, boolean takesPasswords) {
+  private AccessControl port(boolean needsCredentials, boolean takesPasswords) {
     return new AccessControl(
         identities,
-        new AccessControl.Port(needsProof, takesPasswords, name -> !name.nodes().isEmpty()),
+        new AccessControl.Port(needsCredentials, takesPasswords, name -> !name.nodes().isEmpty()),
         _ -> {});
   }
 
@@ -167,6 +167,8 @@ class UserAccessTest {
 
     assertThatThrownBy(() -> plain.check(with(token), ClientRole.READ))
         .hasMessageContaining("needs the role 'read'");
+    Credentials inPlainText = new Credentials(null, token, false);
+    assertThat(plain.check(inPlainText, ClientRole.METRICS)).isEqualTo(scraper.permissions());
     now = now.plusSeconds(1);
     assertThatThrownBy(scraper::checkAgain).hasMessage("the token has expired");
   }

@@ -75,7 +75,7 @@ public final class EtcdCommand extends Subcommand {
     for (String variable : flags.unknownVariables(console.env())) {
       log.warn("the variable " + variable + " is ignored, because etcd has no such setting");
     }
-    NodeSettings settings = FlagSettings.of(given, console.directory(), log::warn);
+    NodeSettings settings = FlagSettings.of(given, console.directory(), log);
     if (!settings.id().value().equals(name)) {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }

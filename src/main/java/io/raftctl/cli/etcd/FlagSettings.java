@@ -1,6 +1,7 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,8 +48,7 @@ final class FlagSettings {
   /// @param log receives lines about certificates, and about unused data
   /// @throws ClusterException if a value is wrong, a file is unusable, or the node cannot join its
   ///   cluster
-  static NodeSettings of(FlagValues flags, Path directory, Consumer<String> log)
-      throws ClusterException {
+  static NodeSettings of(FlagValues flags, Path directory, NodeLog log) throws ClusterException {
     long heartbeat =
         flags.number("heartbeat-interval", 100, HEARTBEAT_MILLIS_MIN, ELECTION_MILLIS_MAX);
     long election =
@@ -60,7 +59,7 @@ final class FlagSettings {
               .formatted(election, HEARTBEATS_IN_AN_ELECTION_MIN, heartbeat),
           "");
     }
-    TlsFlags files = new TlsFlags(flags, directory, log);
+    TlsFlags files = new TlsFlags(flags, directory, log::warn);
     EtcdSettings etcd = etcd(flags, files);
     EtcdUrl listen = flags.parse("listen-peer-urls", PEER_URL, EtcdUrl::parseOne);
     NodeTls tls = files.ofMembers(listen);
@@ -68,10 +67,10 @@ final class FlagSettings {
       TlsIdentity.useInProcess(tls.outgoing()); // Also for the request to the members, below.
     }
     Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
-    InitialMembers member = InitialMembers.of(flags, listen.isTls(), data);
+    InitialMembers member = InitialMembers.of(flags, listen.isTls(), data, log);
     Path folder = InitialMembers.data(data);
     if (!folder.equals(data) && InitialMembers.isBegun(data)) {
-      log.accept("uses the data in %s, and not the other data in %s".formatted(folder, data));
+      log.warn("uses the data in %s, and not the other data in %s".formatted(folder, data));
     }
     return new NodeSettings(
         member.cluster(),

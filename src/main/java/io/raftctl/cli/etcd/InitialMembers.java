@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +55,13 @@ record InitialMembers(
   /// The membership of the node that has this data directory.
   ///
   /// @param isTls whether this node uses TLS with other members
+  /// @param log takes a line before a copy, which may take minutes
   /// @throws ClusterException if a flag is wrong, if the data directory is unusable, or if the
   ///   cluster to join does not answer or does not know this node
-  static InitialMembers of(FlagValues flags, boolean isTls, Path directory)
+  static InitialMembers of(FlagValues flags, boolean isTls, Path directory, Consumer<String> log)
       throws ClusterException {
     try {
-      return find(flags, isTls, directory);
+      return find(flags, isTls, directory, log);
     } catch (SnapshotDamagedException e) {
       throw ClusterException.local(String.valueOf(e.getMessage()), "restore the snapshot again");
     } catch (IOException e) {
@@ -68,7 +70,8 @@ record InitialMembers(
     }
   }
 
-  private static InitialMembers find(FlagValues flags, boolean isTls, Path directory)
+  private static InitialMembers find(
+      FlagValues flags, boolean isTls, Path directory, Consumer<String> log)
       throws ClusterException, IOException {
     Path file = directory.resolve(FILE);
     RestoredDirectory ofEtcd = new RestoredDirectory(directory);
@@ -112,6 +115,7 @@ record InitialMembers(
             "the data of raftctl in " + data(directory) + " are gone",
             "remove this member, and add it again with an empty --data-dir");
       }
+      log.accept("copies the keys of etcd into " + data(directory));
       found = copy(ofEtcd, ofNewCluster(flags, all));
     } else {
       requireNoNodesIn(directory);

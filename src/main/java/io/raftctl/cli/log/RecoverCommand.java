@@ -14,6 +14,8 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.server.AccessFile;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
@@ -155,6 +157,12 @@ public final class RecoverCommand extends Subcommand {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
       plan.survivor.recoverInto(
           disk, plan.cluster, plan.id, incarnation, plan.notes.options(), LOG);
+    }
+    AccessTable access = plan.notes.access();
+    if (access.users().isUsed()) {
+      // The users may be only in the log, which the node does not apply before it has a leader.
+      long next = plan.survivor.last().index() + 1;
+      new AccessFile(target).write(access.restoredAt(next, plan.notes.options().dropsTokens()));
     }
   }
 

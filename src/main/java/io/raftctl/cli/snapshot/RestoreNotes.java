@@ -26,8 +26,8 @@ import java.util.List;
 
 /// Tells the operator what a restore does to the revision and to the access tokens.
 ///
-/// @param tokens the tokens in the restored data. Some may have been revoked later
-public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
+/// @param access the tokens and users in the restored data. Some tokens may have been revoked later
+public record RestoreNotes(RestoreOptions options, AccessTable access) {
   /// Finds the tokens in the snapshot and the log of a directory. The sessions are replayed too,
   /// because they decide whether a change of tokens is applied. The commands do not run.
   public static RestoreNotes of(Survivor data, RestoreOptions options) throws IOException {
@@ -46,7 +46,7 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
           machine.restore(new SessionMachine.State(now.machine(), sessions, tokens));
         });
     data.entries(entry -> apply(entry, machine));
-    return new RestoreNotes(options, List.copyOf(machine.access().all()));
+    return new RestoreNotes(options, machine.access());
   }
 
   private static void apply(Entry entry, SessionMachine machine) {
@@ -74,13 +74,13 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
         options.raisesRevision()
             ? "revision   raised when the new cluster starts, so that no fence repeats"
             : "revision   kept: fences may repeat, and running watches may miss changes");
-    if (!tokens.isEmpty()) {
+    if (!access.all().isEmpty()) {
       lines.add(
           options.dropsTokens()
               ? "tokens     these are dropped:"
               : "tokens     these work again, even if they were revoked later; --drop-tokens drops"
                   + " them:");
-      tokens.forEach(token -> lines.add("           " + describe(token)));
+      access.all().forEach(token -> lines.add("           " + describe(token)));
     }
     return lines;
   }
@@ -92,16 +92,16 @@ public record RestoreNotes(RestoreOptions options, List<AccessToken> tokens) {
 
   /// Names the tokens that work again, for a command whose output is about something else.
   public void warn(Report report) {
-    if (!options.dropsTokens() && !tokens.isEmpty()) {
+    if (!options.dropsTokens() && !access.all().isEmpty()) {
       report.warn(
           "restored-tokens",
           "these tokens work again, even if they were revoked later: %s; --drop-tokens drops them"
-              .formatted(String.join(", ", tokens.stream().map(AccessToken::id).toList())));
+              .formatted(String.join(", ", access.all().stream().map(AccessToken::id).toList())));
     }
   }
 
   public void addTo(JsonObject json) {
-    List<JsonData> all = tokens.stream().map(RestoreNotes::json).toList();
+    List<JsonData> all = access.all().stream().map(RestoreNotes::json).toList();
     json.put("revisionRaised", options.raisesRevision());
     json.put("tokens", options.dropsTokens() ? List.of() : all);
     json.put("droppedTokens", options.dropsTokens() ? all : List.of());

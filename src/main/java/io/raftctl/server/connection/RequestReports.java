@@ -70,7 +70,7 @@ public final class RequestReports {
     /// Notes the identity of the client for the log.
     public Caller admitted(Caller caller) {
       holder = caller.permissions().holder();
-      return caller;
+      return caller.withDenials(this::logIfDenied);
     }
 
     /// Only the first call counts.
@@ -83,13 +83,17 @@ public final class RequestReports {
       if (!kind.isStream()) {
         kind.times.add(nanos);
       }
-      if (failure != null
-          && RequestException.unwrap(failure) instanceof RequestException problem
-          && problem.isDenial()) {
-        denials.log("denied %s: %s".formatted(description(), problem.message()));
+      if (failure != null && RequestException.unwrap(failure) instanceof RequestException problem) {
+        logIfDenied(problem);
       }
       if (log.showsDebug()) {
         log.debug("%s: %s after %d ms".formatted(description(), status, nanos / 1_000_000));
+      }
+    }
+
+    private void logIfDenied(RequestException problem) {
+      if (problem.isDenial()) {
+        denials.log("denied %s: %s".formatted(description(), problem.message()));
       }
     }
 

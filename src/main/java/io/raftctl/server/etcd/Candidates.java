@@ -117,9 +117,9 @@ final class Candidates {
         reportValues(pairs(found).getFirst().key(), found.revision(), _ -> {});
       }
     } catch (InterruptedException | RuntimeException e) {
-      // If the deletion fails, the key ends with its lease.
-      Caller unhurried = caller.withTimeout(Caller.NODE.timeout());
-      var _ = store.execute(unhurried, candidate.leaving(), Result.Txn.class);
+      // The client may have lost its permissions. If the deletion fails, the key ends with its
+      // lease.
+      var _ = store.execute(Caller.NODE, candidate.leaving(), Result.Txn.class);
       throw e;
     }
   }

@@ -61,16 +61,17 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
   private static <Q, A> RpcMethod<Q, A> method(
       MethodDescriptor<Q, A> descriptor, ClientRole role, RpcMethod.Steps<Q, A> steps) {
     return RpcMethod.unary(
-        descriptor, role, (caller, request) -> start(() -> steps.answer(caller, request)));
+        descriptor, role, (caller, request) -> start(caller, () -> steps.answer(caller, request)));
   }
 
   /// As in etcd, the error of a step loses its code.
-  private static <A> CompletableFuture<A> start(Callable<A> steps) {
+  private static <A> CompletableFuture<A> start(Caller caller, Callable<A> steps) {
     return Blocking.start(
         () -> {
           try {
             return steps.call();
           } catch (RequestException problem) {
+            caller.denials().accept(problem);
             Status status = GrpcProblems.encode(problem, Entrance.ETCD).getStatus();
             throw Candidates.error(status.getDescription());
           }
@@ -166,7 +167,9 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
     return RpcMethod.single(
         client,
         request ->
-            start(() -> reportLeaders(new Candidates(store, caller, request.getName()), replies)),
+            start(
+                caller,
+                () -> reportLeaders(new Candidates(store, caller, request.getName()), replies)),
         ready::release);
   }
 

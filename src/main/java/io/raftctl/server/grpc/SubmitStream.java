@@ -206,6 +206,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
       }
     } catch (RequestException problem) {
       memory.release();
+      caller.denials().accept(problem);
       add(failed(outcome, problem), bytes);
     }
   }

@@ -123,7 +123,7 @@ public record AdminRoutes(
   }
 
   /// Cuts or heals links at the right node: the named one, the sender of the link, or this one.
-  public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
+  public RouteResponse changeLinks(RouteRequest request, Caller caller, boolean cuts) {
     JsonRequest json =
         cuts ? request.json("node", "from", "to", "forMillis") : request.json("node", "from", "to");
     NodeId from = json.node("from");
@@ -142,8 +142,7 @@ public record AdminRoutes(
     // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
     return node.equals(served.id())
         ? ok(served.faults().cutFor(link, time).json())
-        : PassedRequest.post(
-            served.requireAddress(node), request.path(), request.body(), Limits.TIMEOUT_DEFAULT);
+        : PassedRequest.post(served.requireAddress(node), request, caller, Limits.TIMEOUT_DEFAULT);
   }
 
   /// Delays the messages that this node sends.

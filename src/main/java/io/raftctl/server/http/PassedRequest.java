@@ -5,12 +5,14 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
+import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import java.time.Duration;
+import java.util.Map;
 
 /// Passes a request on to the client port of another node, and returns its answer. A page can send
 /// requests only to the server that it came from, so this server asks the other nodes for it.
-public final class PassedRequest {
+final class PassedRequest {
   /// The additional time in which the node can report that the request's time has run out.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
@@ -19,10 +21,10 @@ public final class PassedRequest {
   /// Blocks until the answer is there.
   ///
   /// @param atMost the time that the request gives the node
-  public static RouteResponse post(Address to, String path, byte[] body, Duration atMost)
-      throws RequestException {
-    return switch (Exchange.start(to, path, body, Deadline.after(atMost.plus(ANSWER_MAX)))
-        .await()) {
+  static RouteResponse post(Address to, RouteRequest request, Caller caller, Duration atMost) {
+    Deadline deadline = Deadline.after(atMost.plus(ANSWER_MAX));
+    Map<String, String> headers = RequestClient.onBehalfOf(caller);
+    return switch (Exchange.start(to, request.path(), headers, request.body(), deadline).await()) {
       case Exchange.Answered answer ->
           new RouteResponse(answer.status(), "application/json", answer.body());
       case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->

@@ -1,14 +1,19 @@
 package io.raftctl.server.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
@@ -17,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// Finds out which client has sent a request of HTTP/1.1.
 final class RequestClient {
   private static final String COOKIE = "raftctl-token";
+
+  /// The user for whom a node passes on a request, in hexadecimal digits.
+  private static final String USER = "Raftctl-User";
+
   private static final Pattern PORT = Pattern.compile(":([0-9]+)$");
 
   private RequestClient() {}
@@ -41,8 +50,24 @@ final class RequestClient {
         token == null ? cookie(headers) : token,
         token == null,
         session != null || isLocal,
-        null,
+        user(headers),
         address);
+  }
+
+  /// The headers with which a node passes on a request. The other node checks the user again,
+  /// because this one may be cut off from the last change of the users.
+  static Map<String, String> onBehalfOf(Caller caller) {
+    String user = caller.permissions().user();
+    return user == null ? Map.of() : Map.of(USER, HexFormat.of().formatHex(user.getBytes(UTF_8)));
+  }
+
+  private static @Nullable String user(HttpHeaders headers) {
+    String digits = headers.get(USER);
+    try {
+      return digits == null ? null : new String(HexFormat.of().parseHex(digits), UTF_8);
+    } catch (IllegalArgumentException e) {
+      return "";
+    }
   }
 
   private static @Nullable String cookie(HttpHeaders headers) {

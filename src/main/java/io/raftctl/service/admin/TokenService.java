@@ -35,23 +35,24 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
     background.every(
         EXPIRY_INTERVAL,
         () -> {
-          if (served.node().status().leads()) {
-            long past = clockMillis.getAsLong() - EXPIRED_KEPT.toMillis();
-            served.node().access().all().stream()
-                .filter(token -> token.hasExpired(past))
-                .limit(100)
-                .forEach(
-                    token ->
-                        commands.submit(
-                            Caller.NODE, new AccessChange.RevokeToken(token.id()), _ -> {}));
+          if (!served.node().access().all().isEmpty() && served.node().status().leads()) {
+            background.after(Duration.ZERO, () -> removeExpired(clockMillis.getAsLong()));
           }
         });
+  }
+
+  private void removeExpired(long nowMillis) {
+    served.node().access().all().stream()
+        .filter(token -> token.hasExpired(nowMillis - EXPIRED_KEPT.toMillis()))
+        .limit(100)
+        .map(token -> new AccessChange.RevokeToken(token.id()))
+        .forEach(removal -> commands.submit(Caller.NODE, removal, _ -> {}));
   }
 
   public TokenList list() {
     var _ = served.requireLeader();
     if (!served.node().hasCaughtUp()) {
-      throw RequestException.mayLackTokens();
+      throw RequestException.notCaughtUp();
     }
     return tokens(List.of());
   }

@@ -16,6 +16,7 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserRefusal;
 import io.raftctl.statemachine.access.UserTable;
@@ -117,17 +118,15 @@ public final class UserService {
       if (!Blocking.await(check)) {
         throw Refusal.WRONG_PASSWORD.explainedAs(
             ErrorCode.DENIED,
-            user == null ? "there is no such user" : "wrong password of user " + printable(name),
+            user == null
+                ? "there is no such user"
+                : "wrong password of user " + RequestException.oneLine(name),
             "");
       }
     } finally {
       check.cancel(false);
     }
     return logins.issue(users, name, hash);
-  }
-
-  private static String printable(String text) {
-    return text.replaceAll("\\p{Cntrl}", "?");
   }
 
   public CompletableFuture<String> hash(String password) {
@@ -147,7 +146,10 @@ public final class UserService {
   public <A> CompletableFuture<A> change(
       Caller caller, UserChange change, Supplier<A> reply, LeaderForwarder.Remote<A> remote) {
     if (caller.entrance() != Entrance.PASSED_ON) {
-      log.accept(caller.permissions().holder() + " requests " + printable(change.description()));
+      log.accept(
+          caller.permissions().holder()
+              + " requests "
+              + RequestException.oneLine(change.description()));
     }
     return leader.write(
         caller.withWriteId(null),

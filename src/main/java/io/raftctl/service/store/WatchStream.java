@@ -264,6 +264,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
     caller.checkAgain();
     if (!Admission.mayRead(caller, wanted.keys())) {
+      caller.denials().accept(Refusal.PERMISSION_DENIED.exception());
       refuse(WatchReply.Reason.DENIED);
     } else if (wanted.keys().isEmpty()) {
       refuse(WatchReply.Reason.EMPTY_RANGE);

@@ -62,6 +62,11 @@ public record AccessTable(long changedAt, TreePMap<String, AccessToken> byId, Us
     return new AccessTable(changedAt, TreePMap.empty(), users.withLoginKey(""));
   }
 
+  /// The table of a restored cluster after its first entry. The logins of the old cluster end.
+  public AccessTable restoredAt(long index, boolean dropsTokens) {
+    return new AccessTable(index, dropsTokens ? TreePMap.empty() : byId, users.withLoginKey(""));
+  }
+
   /// The token with this hash; null if there is none.
   public @Nullable AccessToken ofHash(String hash) {
     AccessToken token = byId.get(AccessToken.idOf(hash));

@@ -18,7 +18,8 @@ import org.pcollections.TreePMap;
 /// The users and roles of a cluster, with the rules of etcd's Auth. It is immutable.
 ///
 /// @param revision counts the changes, as etcd does
-/// @param loginKey the secret with which nodes sign logins. It is empty while Auth is off, and in
+/// @param loginKey the secret with which nodes sign logins. Enabling Auth makes a new one.
+///   Disabling Auth keeps it, so that nodes which lag still accept the [#nodeToken]. It is empty in
 ///   backups, so that the reader of a backup cannot make a login
 /// @param roles the permissions of each role, in the order of their first keys
 public record UserTable(
@@ -58,7 +59,8 @@ public record UserTable(
     String value = change.value();
     return switch (change.kind()) {
       case AUTH_ENABLE -> enable(value);
-      case AUTH_DISABLE -> isEnabled ? new UserTable(false, revision + 1, "", users, roles) : this;
+      case AUTH_DISABLE ->
+          isEnabled ? new UserTable(false, revision + 1, loginKey, users, roles) : this;
       case AUTH_KEY -> lacksLoginKey() ? withLoginKey(value) : this;
       case USER_ADD -> addUser(name, value);
       case USER_DELETE -> deleteUser(name);

@@ -168,8 +168,7 @@ public final class SessionMachine {
     if (machine instanceof StoreMachine store) {
       store.beginRestored(revision);
     }
-    AccessTable kept = dropsTokens ? access.withoutTokens() : access;
-    use(new AccessTable(at.index(), kept.byId(), kept.users()));
+    use(access.restoredAt(at.index(), dropsTokens));
   }
 
   /// Makes [#access] ignore the tokens up to an entry. A restore that drops the tokens must not

@@ -2,8 +2,10 @@ package io.raftctl.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Address;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.Tokens;
+import io.raftctl.server.Requests;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
@@ -143,6 +145,17 @@ class AuthEndToEndTest {
     Await.until(
         "the node has copied its users",
         () -> Files.size(folder.resolve("data1/member/node-token")) > 0);
+    assertThat(members.ctl(members.client(1), ANN + "get app/a")).isEqualTo("app/a\n1\n");
+    members.kill(2);
+    members.kill(3);
+    Await.until(
+        "the node has no leader",
+        () ->
+            Requests.get(Address.parse(members.metrics(1)), "/health")
+                .body()
+                .contains("NO LEADER"));
+    members.ctl(members.client(1), ROOT + "snapshot save lost.db");
+    assertThat(own("snapshot verify lost.db").out()).contains("2 keys");
     members.close();
     members.launch(1);
     Await.until("it is live", () -> status(members.client(1), "/livez", "").equals("200"));

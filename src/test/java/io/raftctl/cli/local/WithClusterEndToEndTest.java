@@ -80,6 +80,25 @@ class WithClusterEndToEndTest {
 
   @Test
   @LongRun
+  void clusterWithAuthIsControlledWithoutAUser() throws Exception {
+    String script =
+        """
+        auth() { curl -sf -o /dev/null -d "$2" "http://${RAFTCTL_ENDPOINTS%%,*}/v3/auth/$1"; }
+        auth user/add '{"name":"root","password":"secret"}'
+        auth user/grant '{"user":"root","role":"root"}'
+        auth enable '{}'
+        $RAFTCTL kill leader >/dev/null
+        $RAFTCTL put k v || echo $?
+        echo secret | $RAFTCTL put k v --user root --password-file -
+        """;
+    ProcessRun run = order("--", "sh", "-ec", script).run();
+
+    run.assertExit(0);
+    assertThat(run.out()).isEqualTo("5\nOK\n");
+  }
+
+  @Test
+  @LongRun
   void nodesRunIfAVariableOfJavaChoosesTheCollector() throws Exception {
     order("-n", "1", "--", "true")
         .with("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")

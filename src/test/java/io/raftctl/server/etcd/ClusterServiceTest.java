@@ -67,6 +67,9 @@ class ClusterServiceTest {
         .contains("can only promote a learner member which is in sync with leader");
     assertThat(run(node(1), "member", "add", "other", "--peer-urls=" + url).err())
         .contains("Peer URLs already exists");
+    String second = "--peer-urls=http://" + FreePorts.address();
+    assertThat(run(node(1), "member", "add", "other", "--learner", second).err())
+        .contains("too many learner members");
     assertThat(done(node(2), "member", "remove", id)).startsWith("Member " + id + " removed");
     assertThat(run(node(2), "member", "remove", id).err()).contains("member not found");
   }

@@ -122,9 +122,11 @@ public final class AuthRecords {
           String hash =
               row.getOptions().getNoPassword()
                   ? UserTable.User.NO_PASSWORD
-                  : limited(row.getPassword().toString(ISO_8859_1));
-          List<String> roles = row.getRolesList().stream().map(AuthRecords::limited).toList();
-          users.put(limited(row.getName().toStringUtf8()), new UserTable.User(hash, roles));
+                  : UserChange.requireShort(row.getPassword().toString(ISO_8859_1));
+          List<String> roles = row.getRolesList().stream().map(UserChange::requireShort).toList();
+          users.put(
+              UserChange.requireShort(row.getName().toStringUtf8()),
+              new UserTable.User(hash, roles));
         });
     TreeMap<String, List<KeyGrant>> roles = new TreeMap<>();
     database.read(
@@ -132,7 +134,7 @@ public final class AuthRecords {
         (_, value) -> {
           Role row = Role.parseFrom(value);
           roles.put(
-              limited(row.getName().toStringUtf8()),
+              UserChange.requireShort(row.getName().toStringUtf8()),
               row.getKeyPermissionList().stream().map(AuthRecords::grant).toList());
         });
     ByteBuffer revision = state.getOrDefault(REVISION, ByteBuffer.allocate(Long.BYTES));
@@ -143,9 +145,5 @@ public final class AuthRecords {
         "",
         TreePMap.fromSortedMap(users),
         TreePMap.fromSortedMap(roles));
-  }
-
-  private static String limited(String text) {
-    return UserChange.requireShort(text);
   }
 }

@@ -1,0 +1,223 @@
+package io.raftctl.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.grack.nanojson.JsonParser;
+import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
+import io.raftctl.security.Tokens;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.NodeProcesses;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Auth on three processes of `raftctl node` (`docs/operate/users.md`).
+@EndToEnd
+@LongRun
+class NodeUsersEndToEndTest {
+  private static final String AS_ROOT = " --user root --password-file password";
+
+  @TempDir private Path folder;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private List<String> addresses;
+  private NodeProcesses nodes;
+  private int leader;
+  private int follower;
+  private String root = "";
+  private String ann;
+
+  @BeforeEach
+  void enableAuth() throws Exception {
+    Files.writeString(folder.resolve("password"), "secret\n");
+    addresses = FreePorts.addresses(4);
+    nodes = new NodeProcesses(folder, addresses.subList(0, 3));
+    for (int id = 1; id <= 3; id++) {
+      nodes.startMember(
+          id, addresses.subList(0, 3), "data" + id, "--election-timeout=1s", "--faults");
+    }
+    leader = Integer.parseInt(nodes.awaitLeader());
+    follower = leader % 3 + 1;
+    Await.until(
+        "the nodes have agreed to use users",
+        () -> post(leader, "", "/v3/auth/role/add", "{'name':'app'}").statusCode() == 200);
+    manage("user/add", "{'name':'root','password':'secret'}");
+    manage("user/grant", "{'user':'root','role':'root'}");
+    manage("user/add", "{'name':'ann','password':'secret'}");
+    manage("user/grant", "{'user':'ann','role':'app'}");
+    grant("a", "b");
+    manage("enable", "{}");
+    root = logIn("root");
+    ann = logIn("ann");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    nodes.killAll();
+    http.shutdownNow();
+    Tokens.useInProcess(null);
+  }
+
+  /// @param json with single quotes; empty for a GET
+  private CompletableFuture<HttpResponse<String>> start(
+      int node, String token, String path, String json) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create("http://" + addresses.get(node - 1) + path))
+            .header("Authorization", token);
+    if (!json.isEmpty()) {
+      request.POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
+    }
+    return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private HttpResponse<String> post(int node, String token, String path, String json) {
+    return start(node, token, path, json).join();
+  }
+
+  private int status(int node, String token, String path) {
+    return post(node, token, path, "").statusCode();
+  }
+
+  private String done(int node, String token, String path, String json) {
+    HttpResponse<String> answer = post(node, token, path, json);
+    assertThat(answer.statusCode()).as("%s: %s", path, answer.body()).isEqualTo(200);
+    return answer.body();
+  }
+
+  private void manage(String call, String json) {
+    var _ = done(leader, root, "/v3/auth/" + call, json);
+  }
+
+  private void grant(String start, String end) {
+    manage(
+        "role/grant",
+        "{'name':'app','perm':{'permType':2,'key':'%s','range_end':'%s'}}"
+            .formatted(base64(start), base64(end)));
+  }
+
+  private String logIn(String user) throws Exception {
+    String request = "{'name':'%s','password':'secret'}".formatted(user);
+    return JsonParser.object()
+        .from(done(leader, "", "/v3/auth/authenticate", request))
+        .getString("token");
+  }
+
+  private static String base64(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+  }
+
+  private void awaitLog(int node, String text) {
+    Await.until("the log has: " + text, () -> nodes.log(String.valueOf(node)).contains(text));
+  }
+
+  @Test
+  void deletedUserCannotWriteThroughANodeThatIsCutOff() {
+    String path = "/v1/submit?node=" + leader;
+    done(follower, ann, path, "{'command':'put a 1'}");
+    done(follower, root, "/v1/block", "{}");
+    manage("user/delete", "{'name':'ann'}");
+
+    assertThat(post(follower, ann, path, "{'command':'put a 2'}").statusCode()).isEqualTo(403);
+    assertThat(done(leader, root, "/kv/a", "")).isEqualTo("1");
+  }
+
+  @Test
+  void waitForALockLeavesNoKeyAfterAChangeOfThePermissions() {
+    String lock = "{'name':'" + base64("a") + "','lease':%d}";
+    done(leader, root, "/v3/lease/grant", "{'TTL':600,'ID':1}");
+    done(leader, ann, "/v3/lease/grant", "{'TTL':600,'ID':2}");
+    done(leader, root, "/v3/lock/lock", lock.formatted(1));
+    var waiting = start(leader, ann, "/v3/lock/lock", lock.formatted(2));
+    Await.until("ann waits", () -> status(leader, root, "/kv/a/2") == 200);
+
+    grant("x", "y");
+    done(leader, root, "/v3/lock/unlock", "{'key':'%s'}".formatted(base64("a/1")));
+
+    assertThat(waiting.join().body()).contains("revision of auth store is old");
+    Await.until("the key is deleted", () -> status(leader, root, "/kv/a/2") == 404);
+  }
+
+  @Test
+  void deniedLocksWatchesAndCommandsOfAStreamAreLogged() throws Exception {
+    String other = base64("other");
+    var _ = post(leader, ann, "/v3/lock/lock", "{'name':'%s'}".formatted(other));
+    var _ = start(leader, ann, "/v3/watch", "{'create_request':{'key':'%s'}}".formatted(other));
+    nodes.script("echo put other 1 | $RAFTCTL submit - --user ann --password-file password").run();
+
+    awaitLog(leader, "denied v3lockpb.Lock/Lock for user ann");
+    awaitLog(leader, "denied etcdserverpb.Watch/Watch for user ann");
+    awaitLog(leader, "for user ann at 127.0.0.1: user ann lacks the permission");
+  }
+
+  @Test
+  void allNodesAdmitEverybodyOnceAuthIsDisabled() throws Exception {
+    for (int round = 0; round < 10; round++) {
+      manage("disable", "{}");
+      assertThat(status(follower, "", "/v1/status")).isEqualTo(200);
+      manage("enable", "{}");
+      assertThat(status(follower, root, "/v1/status")).isEqualTo(403);
+      root = logIn("root");
+    }
+  }
+
+  @Test
+  void nodeJoinsOnceAnOperatorHasAddedIt() throws Exception {
+    nodes.start(
+        "4",
+        "--id=4",
+        "--listen=" + addresses.get(3),
+        "--http=127.0.0.1:0",
+        "--join=" + addresses.getFirst(),
+        "--data-dir=data4");
+    awaitLog(4, "waits until 'raftctl member add' has added it");
+
+    nodes.run(("member add 4=" + addresses.get(3) + AS_ROOT).split(" ")).assertExit(0);
+
+    Await.until("the node knows the login", () -> status(4, ann, "/kv/a") == 404);
+    assertThat(status(4, "", "/kv/a")).isEqualTo(403);
+  }
+
+  @Test
+  void recoveredClusterKeepsAuthOnAndEndsAllLogins() throws Exception {
+    nodes.killAll();
+    for (int id = 1; id <= 2; id++) {
+      String recover = "recover --from data%d --as %d --cluster new --data-dir new%2$d";
+      nodes.run(recover.formatted(leader, id).split(" ")).assertExit(0);
+    }
+    nodes.startMember(1, addresses.subList(0, 2), "new1", "--cluster=new");
+    assertThat(status(1, "", "/v1/status")).as("without a leader").isEqualTo(403);
+
+    nodes.startMember(2, addresses.subList(0, 2), "new2", "--cluster=new");
+    nodes.assertOk("OK\n", ("put a 1" + AS_ROOT).split(" "));
+    Await.until("the old login is refused", () -> status(1, root, "/v1/status") == 403);
+  }
+
+  @Test
+  void longCommandLogsInAgain() throws Exception {
+    Endpoints cluster = new Endpoints(List.of(Address.parse(addresses.getFirst())), "test");
+    UserLogin login = new UserLogin(cluster, "ann", "secret", Duration.ofSeconds(30));
+    String first = login.token();
+    manage("user/changepw", "{'name':'ann','password':'secret'}");
+    assertThat(status(leader, first, "/v1/status")).isEqualTo(403);
+
+    login.renewal = Deadline.after(Duration.ZERO);
+
+    assertThat(status(leader, login.token(), "/v1/status")).isEqualTo(200);
+  }
+}
