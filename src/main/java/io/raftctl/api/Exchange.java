@@ -1,5 +1,7 @@
 package io.raftctl.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
@@ -65,8 +67,9 @@ public final class Exchange {
   private Map<String, String> headers = Map.of();
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-  /// Leaves UNSENT once: to SENT before the byte that completes the request is written, or to
-  /// GIVEN_UP when the caller has left. In that case this byte is never written.
+  /// Leaves UNSENT to SENT before the byte that completes the request is written, or to GIVEN_UP
+  /// when the caller has left. In that case this byte is never written. Only the refusal of a login
+  /// brings UNSENT back.
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.UNSENT);
 
   private volatile @Nullable HttpURLConnection connection;
@@ -196,7 +199,7 @@ public final class Exchange {
   private void run() {
     try {
       Problem exposure = exposure(node.host(), node);
-      result.complete(exposure == null ? exchange() : new Failed(exposure));
+      result.complete(exposure == null ? exchangeWithLogin() : new Failed(exposure));
     } catch (IOException | RuntimeException e) {
       boolean sent = stage.get() == Stage.SENT;
       String reason = node + " " + SingleRequest.describe(e, sent);
@@ -210,6 +213,18 @@ public final class Exchange {
               ? failed(reason, sent)
               : new Failed(new Problem(ErrorCode.DENIED, reason, distrust)));
     }
+  }
+
+  /// A node refuses an expired login before it reads the request, so the request can be repeated.
+  private Result exchangeWithLogin() throws IOException {
+    Result first = exchange();
+    if (first instanceof Answered answer
+        && answer.status() == 403
+        && new String(answer.body(), UTF_8).contains("\"invalid auth token\"")) {
+      stage.set(Stage.UNSENT);
+      return Tokens.logInAgain() && !deadline.isOver() ? exchange() : first;
+    }
+    return first;
   }
 
   private Result exchange() throws IOException {

@@ -7,6 +7,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The token of a user, for a command of any length. Any thread may call.
@@ -21,16 +22,15 @@ public final class UserLogin {
 
   private final Endpoints cluster;
   private final String user;
-  private final String password;
+  private final Supplier<String> password;
   private @Nullable String token;
-
-  /// The time of the next login.
-  Deadline renewal = Deadline.after(RENEWAL);
+  private Deadline renewal = Deadline.after(RENEWAL);
 
   /// Logs in.
   ///
+  /// @param password is asked for each login
   /// @throws ClusterException if the password is wrong, or no node answers in time
-  public UserLogin(Endpoints cluster, String user, String password, Duration timeout)
+  public UserLogin(Endpoints cluster, String user, Supplier<String> password, Duration timeout)
       throws ClusterException {
     this.cluster = cluster;
     this.user = user;
@@ -49,10 +49,15 @@ public final class UserLogin {
   /// Null while Auth is off. If a renewal fails, the old token stays.
   public synchronized @Nullable String token() {
     if (renewal.isOver()) {
-      // The request for a token must not ask for one itself.
-      var _ = ClientCredentials.separately(() -> logIn(Deadline.after(ATTEMPT_MAX)) == null);
+      var _ = renew();
     }
     return token;
+  }
+
+  /// Logs in again, and tells whether that has worked.
+  public synchronized boolean renew() {
+    // The request for a token must not ask for one itself.
+    return ClientCredentials.separately(() -> logIn(Deadline.after(ATTEMPT_MAX)) == null);
   }
 
   /// Asks one node after the other.
@@ -77,7 +82,7 @@ public final class UserLogin {
   }
 
   private @Nullable String ask(NodeClient node) throws ClusterException {
-    JsonObject request = new JsonObject(Map.of("name", user, "password", password));
+    JsonObject request = new JsonObject(Map.of("name", user, "password", password.get()));
     try {
       return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));
     } catch (ClusterException e) {

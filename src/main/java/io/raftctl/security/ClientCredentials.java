@@ -3,6 +3,7 @@ package io.raftctl.security;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,9 @@ public final class ClientCredentials {
 
   /// Gives null if no token is sent.
   volatile Supplier<@Nullable String> token = () -> null;
+
+  /// Gets a new token, and tells whether it has one.
+  volatile BooleanSupplier logIn = () -> false;
 
   private ClientCredentials(@Nullable TlsIdentity identity) {
     this.identity = identity;

@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,20 @@ public final class Tokens {
 
   /// The same for a token that changes. The source is asked for each connection.
   public static void useCurrentInProcess(Supplier<@Nullable String> source) {
+    useLoginInProcess(source, () -> false);
+  }
+
+  /// The same for the token of a login.
+  ///
+  /// @param logIn gets a new token, and tells whether it has one
+  public static void useLoginInProcess(Supplier<@Nullable String> source, BooleanSupplier logIn) {
     ClientCredentials.current().token = source;
+    ClientCredentials.current().logIn = logIn;
+  }
+
+  /// Replaces a token that a node has refused; false if that is not possible.
+  public static boolean logInAgain() {
+    return ClientCredentials.current().logIn.getAsBoolean();
   }
 
   /// Whether this process sends a token.

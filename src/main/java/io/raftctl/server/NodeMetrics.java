@@ -202,7 +202,7 @@ final class NodeMetrics {
     table.gauge(
         "raftctl_memory_used_bytes",
         "The heap in use after collections; a leader refuses writes at two thirds of the limit",
-        () -> limit * heap.usedPermille() / 1000);
+        heap::usedBytes);
     table.gauge(
         "raftctl_disk_full",
         "1 if the disk is full, and the node takes no commands",

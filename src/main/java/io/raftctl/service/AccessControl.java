@@ -3,6 +3,7 @@ package io.raftctl.service;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
+import io.raftctl.statemachine.access.UserTable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -79,11 +80,11 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
     if (permissions.allow(needed)) {
       return;
     }
+    String role = permissions.isUser() && isAct(needed) ? UserTable.ROOT : needed.text();
     String message =
-        "this needs the role '%s', which %s does not have"
-            .formatted(needed.text(), permissions.holder());
+        "this needs the role '%s', which %s does not have".formatted(role, permissions.holder());
     if (permissions.isUser()) {
-      String hint = "use a user with the role root, and a certificate that has this role or none";
+      String hint = "use a user with the role root, and no certificate with fewer roles";
       throw Refusal.PERMISSION_DENIED.explainedAs(ErrorCode.DENIED, message, hint);
     }
     throw new RequestException(

@@ -15,15 +15,18 @@ import org.jspecify.annotations.Nullable;
 /// The tokens that users get for their passwords. Any thread may call.
 ///
 /// A token has the name of its user and its time, signed with the key of the cluster. So each node
-/// accepts it, and a login needs neither an entry in the log nor a quorum. The signature includes
-/// the hash of the password, so a new password ends all logins of the user.
+/// accepts it, and a login needs neither an entry in the log nor a quorum. A token also has a
+/// checksum of the hash of the password. So after a new password it begins no more requests, while
+/// its running streams go on, as in etcd.
 public final class Logins {
   /// The number of tokens whose last use a node remembers. Others expire by their age alone.
   private static final int USED_MAX = 10_000;
 
   private static final Pattern TOKEN =
       Pattern.compile(
-          "(" + Pattern.quote(UserTable.LOGIN) + "([0-9a-f]{2,2048})\\.([0-9]{1,18}))\\.(.{64})");
+          Pattern.quote(UserTable.LOGIN)
+              + "(?<claim>(?<name>[0-9a-f]{2,2048})\\.(?<time>[0-9]{1,18})\\.(?<password>.{8}))"
+              + "\\.(?<signature>.{64})");
 
   private final long lifetimeMillis;
   private final LongSupplier clockMillis;
@@ -39,29 +42,36 @@ public final class Logins {
 
   /// @param hash the hash that the user's password has matched
   public String issue(UserTable users, String name, String hash) {
-    String claim =
-        UserTable.LOGIN
-            + HexFormat.of().formatHex(name.getBytes(UTF_8))
-            + "."
-            + clockMillis.getAsLong();
-    return claim + "." + users.sign(claim + hash);
+    String digits = HexFormat.of().formatHex(name.getBytes(UTF_8));
+    String claim = digits + "." + clockMillis.getAsLong() + "." + checksum(hash);
+    return UserTable.LOGIN + claim + "." + users.sign(claim);
+  }
+
+  /// It says nothing about the password, because the hash has a random salt.
+  private static String checksum(String hash) {
+    return HexFormat.of().toHexDigits(hash.hashCode());
   }
 
   /// The user of a token; null if the token is not valid.
   ///
-  /// @param isNew whether a request begins. A running stream outlasts the lifetime of its token
+  /// @param isNew whether a request begins. A running stream outlasts the lifetime of its token,
+  ///   and a new password
   @Nullable String userOf(UserTable users, String token, boolean isNew) {
     Matcher parts = TOKEN.matcher(token);
-    if (!parts.matches() || parts.group(2).length() % 2 != 0 || users.loginKey().isEmpty()) {
+    if (!parts.matches()
+        || users.loginKey().isEmpty()
+        || !areEqual(users.sign(parts.group("claim")), parts.group("signature"))) {
       return null;
     }
-    String name = new String(HexFormat.of().parseHex(parts.group(2)), UTF_8);
+    String name = new String(HexFormat.of().parseHex(parts.group("name")), UTF_8);
     UserTable.User user = users.users().get(name);
-    boolean isSigned =
-        user != null && areEqual(users.sign(parts.group(1) + user.hash()), parts.group(4));
-    return isSigned && (!isNew || use(parts.group(4), Long.parseLong(parts.group(3))))
-        ? name
-        : null;
+    if (user == null || !isNew) {
+      return user == null ? null : name;
+    }
+    boolean isCurrent =
+        checksum(user.hash()).equals(parts.group("password"))
+            && use(parts.group("signature"), Long.parseLong(parts.group("time")));
+    return isCurrent ? name : null;
   }
 
   /// Compares secrets in a time that does not show where they differ.

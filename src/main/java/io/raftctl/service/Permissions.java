@@ -34,7 +34,7 @@ public record Permissions(
   /// The permissions for a request that needs no identity.
   public static final Permissions NONE =
       new Permissions(
-          "anybody", EnumSet.noneOf(ClientRole.class), KeySet.NONE, KeySet.NONE, "", "");
+          "a client", EnumSet.noneOf(ClientRole.class), KeySet.NONE, KeySet.NONE, "", "");
 
   public Permissions {
     roles = Collections.unmodifiableSet(roles);

@@ -39,7 +39,7 @@ public enum Refusal {
   PERMISSION_DENIED(
       ErrorCode.DENIED, "permission denied", "use another token (docs/operate/security.md)"),
   USER_EMPTY(ErrorCode.INVALID, "user name is empty"),
-  INVALID_LOGIN(ErrorCode.DENIED, "invalid auth token", "log in again"),
+  INVALID_LOGIN(ErrorCode.DENIED, "invalid auth token", "log in again, with the current password"),
   WRONG_PASSWORD(ErrorCode.DENIED, "authentication failed, invalid user ID or password", ""),
 
   /// After exactly this answer, clients with a password go on without one.

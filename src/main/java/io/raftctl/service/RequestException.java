@@ -178,9 +178,11 @@ public final class RequestException extends RuntimeException {
     return problem.code();
   }
 
-  /// Whether the client was refused because of its identity or its permissions.
+  /// Whether the client was refused because of its identity or its permissions. An expired login
+  /// does not count, because its client logs in again.
   public boolean isDenial() {
-    return code() == ErrorCode.DENIED || refusal == Refusal.USER_EMPTY;
+    return (code() == ErrorCode.DENIED && refusal != Refusal.INVALID_LOGIN)
+        || refusal == Refusal.USER_EMPTY;
   }
 
   public String message() {

@@ -138,12 +138,19 @@ class UserAccessTest {
   }
 
   @Test
-  void changedTokenOrPasswordEndsALogin() {
+  void newPasswordEndsALoginButNotItsStreams() {
     String ann = token("ann");
-    assertThat(maySubmit(with(ann.replace(".616e6e.", ".726f6f74.")), "put app/a 1")).isFalse();
+    Credentials changed = with(ann.replace(".616e6e.", ".726f6f74."));
+    assertThatThrownBy(() -> plain.check(changed, ClientRole.READ))
+        .hasMessage("invalid auth token");
+    Caller stream = plain.admit(with(ann), ClientRole.READ, Entrance.ETCD);
     change(new UserChange(UserChange.Kind.USER_PASSWD, "ann", "another hash"));
 
-    assertThat(maySubmit(with(ann), "put app/a 1")).isFalse();
+    assertThatThrownBy(() -> plain.check(with(ann), ClientRole.READ))
+        .hasMessage("invalid auth token");
+    stream.checkAgain();
+    change(new UserChange(UserChange.Kind.USER_DELETE, "ann", ""));
+    assertThatThrownBy(stream::checkAgain).hasMessage("invalid auth token");
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.function.Supplier;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The access token or the user of a client: `--token-file`, or `--user` and `--password-file`, or
@@ -62,9 +63,28 @@ public final class IdentityOptions {
           name.isEmpty() ? "--password-file needs --user" : "--user needs --password-file",
           "give both, or set RAFTCTL_USER and RAFTCTL_PASSWORD_FILE");
     } else if (!name.isEmpty()) {
-      String password = read(console, ofPassword, "password").lines().findFirst().orElse("");
-      Tokens.useCurrentInProcess(new UserLogin(cluster, name, password, timeout)::token);
+      UserLogin login = new UserLogin(cluster, name, password(console, ofPassword), timeout);
+      Tokens.useLoginInProcess(login::token, login::renew);
     }
+  }
+
+  /// A regular file is read for each login, so that a long command follows a new password.
+  private static Supplier<String> password(Console console, String name) throws ClusterException {
+    String first = firstLine(read(console, name, "password"));
+    if (name.equals("-") || !Files.isRegularFile(console.directory().resolve(name))) {
+      return () -> first;
+    }
+    return () -> {
+      try {
+        return firstLine(content(console, name));
+      } catch (IOException gone) {
+        return first;
+      }
+    };
+  }
+
+  private static String firstLine(String text) {
+    return text.lines().findFirst().orElse("");
   }
 
   private static String token(Console console, String name) throws ClusterException {

@@ -40,11 +40,26 @@ public final class HeapMemory implements Memory {
 
   @Override
   public int usedPermille() {
+    return (int) (usedAfterCollections() * 1000 / bytes);
+  }
+
+  /// The same in bytes, for people. Until G1 has measured its old generation for the first time,
+  /// all of that generation counts.
+  public long usedBytes() {
+    boolean isOldUnknown =
+        pools.stream()
+            .anyMatch(
+                it -> it.getName().equals("G1 Old Gen") && it.getCollectionUsage().getUsed() == 0);
+    long afterYoung = usedAfterYoungCollection();
+    return isOldUnknown && afterYoung != Long.MAX_VALUE ? afterYoung : usedAfterCollections();
+  }
+
+  private long usedAfterCollections() {
     long used = 0;
     for (MemoryPoolMXBean pool : pools) {
       used += pool.getCollectionUsage().getUsed();
     }
-    return (int) (Math.min(used, usedAfterYoungCollection()) * 1000 / bytes);
+    return Math.min(used, usedAfterYoungCollection());
   }
 
   /// G1 measures its old generation at the end of a marking, when large arrays that are garbage

@@ -1,7 +1,6 @@
 package io.raftctl.server.etcd;
 
 import static io.raftctl.security.ClientRole.OPERATE;
-import static io.raftctl.security.ClientRole.READ;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -53,7 +52,8 @@ public record ClusterMethods(
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
-        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), READ, this::list),
+        // `etcdctl --cluster` asks for the members without its user.
+        RpcMethod.blocking(ClusterGrpc.getMemberListMethod(), null, this::list),
         change(
             ClusterGrpc.getMemberAddMethod(),
             (add, now) ->

@@ -4,7 +4,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.security.Passwords;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.RequestException;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -12,12 +12,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Hashes and checks passwords one at a time, on a thread of their own. A wrong password delays the
-/// next check, so that nobody can try more than ten passwords a second. Any thread may call.
+/// Hashes and checks passwords one at a time, on a thread of their own. A new wrong password delays
+/// the next check, so that nobody can try more than ten passwords a second. Any thread may call.
 final class PasswordChecks {
   private static final int WAITING_MAX = 1024;
   private static final long PAUSE_MILLIS = 100;
-  private static final int MATCHED_MAX = 1024;
+  private static final int KNOWN_MAX = 1024;
 
   private final ThreadPoolExecutor thread =
       new ThreadPoolExecutor(
@@ -28,9 +28,10 @@ final class PasswordChecks {
           new ArrayBlockingQueue<>(WAITING_MAX),
           Thread.ofPlatform().name("passwords").daemon().factory());
 
-  /// Digests of the last passwords that have matched, so that many clients of one user need one run
-  /// of bcrypt. Only `thread` uses them: an answer past the queue would lift the limit on guesses.
-  private final LinkedHashSet<String> matched = new LinkedHashSet<>();
+  /// The results of the last checks, by a digest of the hash and the password. Many clients of one
+  /// user need one run of bcrypt, and clients that repeat an old password delay nobody. Only
+  /// `thread` uses them: an answer past the queue would lift the limit on guesses.
+  private final LinkedHashMap<String, Boolean> known = new LinkedHashMap<>();
 
   CompletableFuture<String> hash(String password) {
     return run(() -> RequestException.parse(() -> Passwords.hash(password)));
@@ -42,15 +43,18 @@ final class PasswordChecks {
 
   private boolean check(String hash, String password) throws InterruptedException {
     String digest = Tokens.hash(hash + " " + password);
-    if (!matched.contains(digest) && !Passwords.matches(hash, password)) {
-      Thread.sleep(PAUSE_MILLIS);
-      return false;
+    Boolean isRight = known.get(digest);
+    if (isRight == null) {
+      isRight = Passwords.matches(hash, password);
+      if (!isRight) {
+        Thread.sleep(PAUSE_MILLIS);
+      }
     }
-    matched.addLast(digest);
-    if (matched.size() > MATCHED_MAX) {
-      matched.removeFirst();
+    known.putLast(digest, isRight);
+    if (known.size() > KNOWN_MAX) {
+      known.pollFirstEntry();
     }
-    return true;
+    return isRight;
   }
 
   /// Skips a task whose result was cancelled, because its client is gone.

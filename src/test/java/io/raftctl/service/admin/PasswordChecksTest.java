@@ -3,7 +3,10 @@ package io.raftctl.service.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.statemachine.access.UserTable;
+import io.raftctl.testing.Await;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PasswordChecksTest {
@@ -16,10 +19,24 @@ class PasswordChecksTest {
 
     long start = System.nanoTime();
     for (int i = 0; i < 5; i++) {
-      var _ = checks.matches(UserTable.User.NO_PASSWORD, "wrong");
+      var _ = checks.matches(UserTable.User.NO_PASSWORD, "wrong" + i);
     }
     assertThat(checks.matches(hash, "right").join()).isTrue();
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(499));
+  }
+
+  /// With a pause after each one, the checks would outlast the wait.
+  @Test
+  void clientsThatRepeatAnOldPasswordDelayNobody() {
+    PasswordChecks checks = new PasswordChecks();
+    String hash = checks.hash("new").join();
+    var old = Stream.generate(() -> checks.matches(hash, "old")).limit(1000).toList();
+    var current = checks.matches(hash, "new");
+
+    Await.until("the new password is checked", current::isDone);
+
+    assertThat(current).isCompletedWithValue(true);
+    assertThat(old).noneMatch(CompletableFuture::join);
   }
 }

@@ -1,12 +1,9 @@
-package io.raftctl.client;
+package io.raftctl.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
-import io.raftctl.api.Address;
-import io.raftctl.api.Deadline;
-import io.raftctl.security.Tokens;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
@@ -18,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -149,7 +145,7 @@ class NodeUsersEndToEndTest {
     grant("x", "y");
     done(leader, root, "/v3/lock/unlock", "{'key':'%s'}".formatted(base64("a/1")));
 
-    assertThat(waiting.join().body()).contains("revision of auth store is old");
+    assertThat(waiting.join().body()).contains("revision of auth store is old", "\"code\":14");
     Await.until("the key is deleted", () -> status(leader, root, "/kv/a/2") == 404);
   }
 
@@ -209,15 +205,37 @@ class NodeUsersEndToEndTest {
   }
 
   @Test
-  void longCommandLogsInAgain() throws Exception {
-    Endpoints cluster = new Endpoints(List.of(Address.parse(addresses.getFirst())), "test");
-    UserLogin login = new UserLogin(cluster, "ann", "secret", Duration.ofSeconds(30));
-    String first = login.token();
-    manage("user/changepw", "{'name':'ann','password':'secret'}");
-    assertThat(status(leader, first, "/v1/status")).isEqualTo(403);
+  void longCommandLogsInAgainWithTheNewPassword() throws Exception {
+    String watch = "watch a -e %s --user ann --password-file password";
+    Path out = folder.resolve("watch.out");
+    Process command =
+        nodes
+            .command(watch.formatted(String.join(",", addresses.subList(0, 3))).split(" "))
+            .start(out, folder.resolve("watch.err"));
+    try {
+      awaitEvent(out, "before");
+      Files.writeString(folder.resolve("password"), "new\n");
+      manage("user/changepw", "{'name':'ann','password':'new'}");
+      awaitEvent(out, "meanwhile");
 
-    login.renewal = Deadline.after(Duration.ZERO);
+      nodes.killAll();
+      for (int id = 1; id <= 3; id++) {
+        nodes.startMember(id, addresses.subList(0, 3), "data" + id);
+      }
+      awaitEvent(out, "after");
+    } finally {
+      command.destroyForcibly().waitFor();
+    }
+  }
 
-    assertThat(status(leader, login.token(), "/v1/status")).isEqualTo(200);
+  private void awaitEvent(Path out, String value) {
+    Await.until(
+        "the watch prints " + value,
+        () -> {
+          for (int id = 1; id <= 3; id++) {
+            var _ = post(id, root, "/v1/submit", "{'command':'put a %s'}".formatted(value));
+          }
+          return Files.readString(out).contains(value);
+        });
   }
 }
