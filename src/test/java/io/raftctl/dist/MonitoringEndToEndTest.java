@@ -116,6 +116,7 @@ class MonitoringEndToEndTest {
     OF_ETCD.forEach(metric -> awaitData(metric + " > 0"));
     awaitData(
         "etcd_server_proposals_pending == 0 and on (instance) etcd_server_proposals_failed_total");
+    awaitData("min(raftctl_memory_used_bytes) > 1e6");
     awaitData("min(raftctl_keys) == 2 and min(raftctl_leases) == 1");
 
     JsonObject dashboard =

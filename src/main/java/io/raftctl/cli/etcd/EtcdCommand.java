@@ -102,8 +102,8 @@ public final class EtcdCommand extends Subcommand {
                 },
                 Thread::startVirtualThread);
     return node.awaitFailure(
-        "run 'etcdctl member remove', delete its data directory, and add it again with 'etcdctl"
-            + " member add'");
+        "to use it again, remove it if it is still listed, delete its data directory, and run"
+            + " 'etcdctl member add'");
   }
 
   private static void notifySystemd(String socket, Consumer<String> log) {
