@@ -67,9 +67,9 @@ public final class Exchange {
   private Map<String, String> headers = Map.of();
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-  /// Leaves UNSENT to SENT before the byte that completes the request is written, or to GIVEN_UP
-  /// when the caller has left. In that case this byte is never written. Only the refusal of a login
-  /// brings UNSENT back.
+  /// Changes from UNSENT to SENT before the byte that completes the request is written, or to
+  /// GIVEN_UP when the caller has left. In that case this byte is never written. A request whose
+  /// login was refused is UNSENT again.
   private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.UNSENT);
 
   private volatile @Nullable HttpURLConnection connection;

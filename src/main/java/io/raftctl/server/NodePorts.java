@@ -79,7 +79,8 @@ final class NodePorts {
               refused.run();
               log.warn(refusal);
             });
-    if (settings.tls() instanceof NodeTls own && own.hasTwoCertificates()) {
+    NodeTls own = settings.tls();
+    if (own != null && own.hasTwoCertificates()) {
       tls.ignoreUse();
     }
     String option = option("--listen", "--listen-peer-urls");

@@ -84,7 +84,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
     String message =
         "this needs the role '%s', which %s does not have".formatted(role, permissions.holder());
     if (permissions.isUser()) {
-      String hint = "use a user with the role root, and no certificate with fewer roles";
+      String hint = "use a user with the role root; a certificate must allow the request too";
       throw Refusal.PERMISSION_DENIED.explainedAs(ErrorCode.DENIED, message, hint);
     }
     throw new RequestException(
@@ -119,7 +119,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
   /// second, and a node that passes on a request has already logged it.
   private static boolean isRequestOfNode(Credentials client, String request) {
     CertifiedName certificate = client.certificate();
-    return client.token() == null
+    return !client.hasAccessToken()
         && certificate != null
         && certificate.clients().isEmpty()
         && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));

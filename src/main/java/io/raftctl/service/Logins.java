@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A token has the name of its user and its time, signed with the key of the cluster. So each node
 /// accepts it, and a login needs neither an entry in the log nor a quorum. A token also has a
-/// checksum of the hash of the password. So after a new password it begins no more requests, while
-/// its running streams go on, as in etcd.
+/// checksum of the password's hash. So a new password ends the token for new requests. Running
+/// streams go on, as in etcd.
 public final class Logins {
   /// The number of tokens whose last use a node remembers. Others expire by their age alone.
   private static final int USED_MAX = 10_000;

@@ -193,8 +193,8 @@ class NodeUsersEndToEndTest {
   void recoveredClusterKeepsAuthOnAndEndsAllLogins() throws Exception {
     nodes.killAll();
     for (int id = 1; id <= 2; id++) {
-      String recover = "recover --from data%d --as %d --cluster new --data-dir new%2$d";
-      nodes.run(recover.formatted(leader, id).split(" ")).assertExit(0);
+      String recover = "recover --from data%d --as %d --cluster new --data-dir new%2$d".formatted(leader, id);
+      nodes.run(recover.split(" ")).assertExit(0);
     }
     nodes.startMember(1, addresses.subList(0, 2), "new1", "--cluster=new");
     assertThat(status(1, "", "/v1/status")).as("without a leader").isEqualTo(403);
@@ -206,11 +206,11 @@ class NodeUsersEndToEndTest {
 
   @Test
   void longCommandLogsInAgainWithTheNewPassword() throws Exception {
-    String watch = "watch a -e %s --user ann --password-file password";
+    String watch = "watch a --user ann --password-file password";
     Path out = folder.resolve("watch.out");
     Process command =
         nodes
-            .command(watch.formatted(String.join(",", addresses.subList(0, 3))).split(" "))
+            .command(watch.split(" "))
             .start(out, folder.resolve("watch.err"));
     try {
       awaitEvent(out, "before");
