@@ -31,6 +31,10 @@ public final class Main {
     // No option uses these features of picocli, and their classes would delay each command.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+    // Netty's flight recorder events would add 50 ms to each start.
+    System.setProperty("io.netty.jfr.enabled", "false");
+    // Otherwise Netty looks for a network card, and warns on standard error if there is none.
+    System.setProperty("io.netty.machineId", "00:00:00:00:00:01");
     Long launcher = Long.getLong("raftctl.attended");
     if (launcher != null) {
       Thread.ofPlatform().daemon().start(() -> endWith(launcher));

@@ -2,6 +2,7 @@ package io.raftctl.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
@@ -10,6 +11,7 @@ import com.grack.nanojson.JsonParserException;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.Namespaces;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -154,6 +156,16 @@ class BenchEndToEndTest {
     ProcessRun run = raftctl("-e", "127.0.0.1:1", "--timeout", "500ms", "--protocol", protocol);
     run.assertExit(3);
     assertThat(run.out()).isEmpty();
+    assertThat(run.err()).startsWith("raftctl: ").hasLineCount(1);
+  }
+
+  @Test
+  void missingNetworkCardAddsNoWarning() throws Exception {
+    String missing = Namespaces.missing();
+    assumeTrue(missing.isEmpty(), missing);
+    String script = "unshare -n \"$0\" bench -e 127.0.0.1:1 --timeout 500ms --protocol etcd";
+    ProcessRun run =
+        Order.of(folder, "sh", "-c", script, Launcher.PATH).with(Launcher.environment()).run();
     assertThat(run.err()).startsWith("raftctl: ").hasLineCount(1);
   }
 

@@ -193,7 +193,8 @@ class NodeUsersEndToEndTest {
   void recoveredClusterKeepsAuthOnAndEndsAllLogins() throws Exception {
     nodes.killAll();
     for (int id = 1; id <= 2; id++) {
-      String recover = "recover --from data%d --as %d --cluster new --data-dir new%2$d".formatted(leader, id);
+      String recover =
+          "recover --from data%d --as %d --cluster new --data-dir new%2$d".formatted(leader, id);
       nodes.run(recover.split(" ")).assertExit(0);
     }
     nodes.startMember(1, addresses.subList(0, 2), "new1", "--cluster=new");
@@ -208,10 +209,7 @@ class NodeUsersEndToEndTest {
   void longCommandLogsInAgainWithTheNewPassword() throws Exception {
     String watch = "watch a --user ann --password-file password";
     Path out = folder.resolve("watch.out");
-    Process command =
-        nodes
-            .command(watch.split(" "))
-            .start(out, folder.resolve("watch.err"));
+    Process command = nodes.command(watch.split(" ")).start(out, folder.resolve("watch.err"));
     try {
       awaitEvent(out, "before");
       Files.writeString(folder.resolve("password"), "new\n");

@@ -50,13 +50,6 @@ import org.jspecify.annotations.Nullable;
 /// refused. A single event loop does the work and calls the callbacks, which must not wait. Only a
 /// request that is refused at once gets its callback on the submitting thread.
 public final class StreamClient implements AutoCloseable {
-  static {
-    // Netty reads this when its classes load. Its flight recorder events would add 50 ms to that.
-    System.setProperty("io.netty.jfr.enabled", "false");
-    // Otherwise Netty looks for a network card, and warns on standard error if there is none.
-    System.setProperty("io.netty.machineId", "00:00:00:00:00:01");
-  }
-
   /// How many requests may be without an outcome at once.
   public static final int PENDING_MAX = 1 << 16;
 

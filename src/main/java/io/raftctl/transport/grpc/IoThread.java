@@ -16,9 +16,7 @@ import java.util.concurrent.TimeUnit;
 public final class IoThread implements AutoCloseable {
   static {
     // Netty reads these properties when its classes are loaded, so they must be set before. One
-    // thread needs one arena, small chunks keep an idle node small, and recordings for a profiler
-    // cost start-up time.
-    setDefault("io.netty.jfr.enabled", "false");
+    // thread needs one arena, and small chunks keep an idle node small.
     setDefault("io.netty.allocator.numDirectArenas", "1");
     setDefault("io.netty.allocator.numHeapArenas", "1");
     setDefault("io.netty.allocator.maxOrder", "3");
