@@ -12,6 +12,9 @@ import java.util.Set;
 /// Serves clients that require a leader, as in etcd. While this node knows no leader, their calls
 /// are refused. Their streams end when it has known none for some time. The clients then ask
 /// another node. Only the thread that serves the sockets uses it.
+///
+/// A node that has just started lets the calls wait for its first leader. Etcd serves no client
+/// before that, so its watches outlast a restart of all members.
 public final class LeaderRequirement {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -28,9 +31,13 @@ public final class LeaderRequirement {
   }
 
   void check() {
-    if (node.status().leader() == null) {
+    if (hasLostLeader()) {
       throw Refusal.NO_LEADER.exception();
     }
+  }
+
+  private boolean hasLostLeader() {
+    return node.hasCaughtUpOnce() && node.status().leader() == null;
   }
 
   void add(ReplyStream<?> stream) {
@@ -42,7 +49,7 @@ public final class LeaderRequirement {
   }
 
   private void endStreamsWithoutLeader() {
-    checksWithoutLeader = node.status().leader() == null ? checksWithoutLeader + 1 : 0;
+    checksWithoutLeader = hasLostLeader() ? checksWithoutLeader + 1 : 0;
     if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
       List.copyOf(streams).forEach(stream -> stream.end(Refusal.NO_LEADER.exception()));
     }

@@ -12,6 +12,7 @@ import io.raftctl.testing.EtcdMembers;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -210,6 +211,43 @@ class AuthEndToEndTest {
     members.start(1, 2, 3);
     assertRulesHold();
     assertThat(status(members.client(1), "/kv/app/d", header)).isEqualTo("403");
+  }
+
+  /// `etcdctl watch` requires a leader, and gives up if a node answers that there is none.
+  @Test
+  void watchOfEtcdctlOutlastsARestartOfAllMembers() throws Exception {
+    enable();
+    String command = "--endpoints=" + members.endpoints() + " " + ANN + "watch app/w";
+    String etcdctl = Programs.of("etcd-3.5", "etcdctl").toString();
+    Path out = folder.resolve("watch.out");
+    Process watch =
+        ProcessRun.Order.of(folder, "sh", "-c", "exec \"$0\" " + command, etcdctl)
+            .start(out, folder.resolve("watch.err"));
+    try {
+      awaitEvent(watch, out, "before");
+      members.close();
+      members.launch(1);
+      String calls =
+          "curl -s %s/metrics | grep -E '^grpc_server_started_total.*(Watch|Authenticate).* [1-9]'"
+              .formatted(members.metrics(1));
+      Await.until(
+          "the client has called the node before it has a leader",
+          () -> ProcessRun.Order.of(folder, "sh", "-c", calls).run().exit() == 0);
+      members.start(2, 3);
+      awaitEvent(watch, out, "after");
+    } finally {
+      watch.destroyForcibly().waitFor();
+    }
+  }
+
+  private void awaitEvent(Process watch, Path out, String value) throws Exception {
+    Await.until(
+        "the watch prints " + value + ", or ends",
+        () -> {
+          var _ = members.tryCtl(members.endpoints(), ANN + "put app/w " + value);
+          return Files.readString(out).contains(value) || !watch.isAlive();
+        });
+    assertThat(out).as(Files.readString(folder.resolve("watch.err"))).content().contains(value);
   }
 
   /// The second certificate of a member must also stand for it when it passes on a request.
