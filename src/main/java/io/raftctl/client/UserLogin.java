@@ -23,6 +23,7 @@ public final class UserLogin {
   private final Endpoints cluster;
   private final String user;
   private final Supplier<String> password;
+  private @Nullable String acceptedPassword;
   private @Nullable String token;
   private Deadline renewal = Deadline.after(RENEWAL);
 
@@ -81,8 +82,25 @@ public final class UserLogin {
     return failure;
   }
 
+  /// An operator changes the file of a password first, and the cluster knows only the old password
+  /// until the next step.
   private @Nullable String ask(NodeClient node) throws ClusterException {
-    JsonObject request = new JsonObject(Map.of("name", user, "password", password.get()));
+    String newest = password.get();
+    try {
+      String found = ask(node, newest);
+      acceptedPassword = newest;
+      return found;
+    } catch (ClusterException e) {
+      String old = acceptedPassword;
+      if (e.problem().code() != ErrorCode.DENIED || old == null || old.equals(newest)) {
+        throw e;
+      }
+      return ask(node, old);
+    }
+  }
+
+  private @Nullable String ask(NodeClient node, String secret) throws ClusterException {
+    JsonObject request = new JsonObject(Map.of("name", user, "password", secret));
     try {
       return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));
     } catch (ClusterException e) {

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.UserLogin;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
@@ -15,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -224,6 +227,20 @@ class NodeUsersEndToEndTest {
     } finally {
       command.destroyForcibly().waitFor();
     }
+  }
+
+  @Test
+  void commandLogsInWhileItsFileIsAheadOfThePassword() throws Exception {
+    String[] inFile = {"secret"};
+    Endpoints node = Endpoints.parse(addresses.get(leader - 1), "test");
+    UserLogin login = new UserLogin(node, "ann", () -> inFile[0], Duration.ofSeconds(10));
+
+    inFile[0] = "new";
+    assertThat(login.renew()).as("before the change").isTrue();
+    manage("user/changepw", "{'name':'ann','password':'new'}");
+    assertThat(login.renew()).as("after the change").isTrue();
+    manage("user/changepw", "{'name':'ann','password':'other'}");
+    assertThat(login.renew()).as("without the password").isFalse();
   }
 
   private void awaitEvent(Path out, String value) {
