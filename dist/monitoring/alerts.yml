@@ -58,9 +58,12 @@ groups:
         annotations:
           summary: "One in a hundred syncs of {{ $labels.instance }} takes more than 250 ms"
           description: Give the data directory a faster disk, or one of its own.
+      # Streams count only when they end, as after a change of permissions. Probes fail at each start.
       - alert: RaftctlRequestsFail
         expr: >-
-          sum by (job, instance, kind) (rate(raftctl_requests_total{status=~"Unavailable|Unknown|Internal|ResourceExhausted|50."}[5m]))
+          sum by (job, instance, kind) (rate(raftctl_requests_total{
+          status=~"Unavailable|Unknown|Internal|ResourceExhausted|50.",
+          kind!~".*/(Watch|LeaseKeepAlive|Observe|health|readyz.*)"}[5m]))
           / sum by (job, instance, kind) (rate(raftctl_requests_total[5m])) > 0.05
         for: 10m
         labels: {severity: warning}

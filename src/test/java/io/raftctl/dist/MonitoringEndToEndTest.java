@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,41 @@ class MonitoringEndToEndTest {
   void promtoolAcceptsTheRules() throws Exception {
     String promtool = Programs.of("prometheus", "promtool").toString();
     Order.of(FILES, promtool, "check", "rules", "--lint-fatal", "alerts.yml").run().assertExit(0);
+  }
+
+  /// A change of permissions ends streams with `Unavailable`, and a probe fails during each start.
+  @Test
+  void failedWritesAreAnAlertButEndedStreamsAndProbesAreNone() throws Exception {
+    String series =
+        Stream.of(
+                "etcdserverpb.KV/Put",
+                "etcdserverpb.Watch/Watch",
+                "etcdserverpb.Lease/LeaseKeepAlive",
+                "v3electionpb.Election/Observe",
+                "/readyz",
+                "/health")
+            .map(
+                """
+                      - series: raftctl_requests_total{kind="%s",status="Unavailable"}
+                        values: 0+1x20
+                """
+                    ::formatted)
+            .collect(Collectors.joining());
+    Files.copy(FILES.resolve("alerts.yml"), folder.resolve("alerts.yml"));
+    Files.writeString(
+        folder.resolve("test.yml"),
+        """
+        rule_files: [alerts.yml]
+        tests:
+          - promql_expr_test:
+              - expr: count by (kind) (ALERTS{alertstate="firing"})
+                eval_time: 15m
+                exp_samples: [{labels: '{kind="etcdserverpb.KV/Put"}', value: 1}]
+            input_series:
+        """
+            + series);
+    String promtool = Programs.of("prometheus", "promtool").toString();
+    Order.of(folder, promtool, "test", "rules", "test.yml").run().assertExit(0);
   }
 
   @Test
