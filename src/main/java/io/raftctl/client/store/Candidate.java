@@ -183,9 +183,13 @@ public final class Candidate implements AutoCloseable {
         if (e.problem().code() == ErrorCode.NEGATIVE) {
           continue; // The watch has met a compaction or a restore, so the keys are read again.
         }
-        boolean isTemporary = e.problem().code() == ErrorCode.UNAVAILABLE;
-        if (!isTemporary || isLost() || Thread.currentThread().isInterrupted()) {
+        if (e.problem().code() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
           throw e;
+        }
+        if (isLost()) {
+          throw ClusterException.unavailable(
+              "the lease was not renewed in time, so nothing was run: " + e.problem().message(),
+              "check the nodes with 'raftctl status'");
         }
         unread = e;
         firstRead.countDown();

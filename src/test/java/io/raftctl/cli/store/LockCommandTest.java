@@ -417,6 +417,21 @@ class LockCommandTest {
     assertThat(run.get()).isEqualTo(new End(123, "raftctl: the lock 'd' was lost\n"));
   }
 
+  @Test
+  void silentClusterEndsTheWait(@TempDir Path other) throws Exception {
+    OneNodeStore shared = store;
+    CompletableFuture<End> run;
+    try (OneNodeStore silent = new OneNodeStore(other)) {
+      store = silent;
+      putKeyOfACandidate("m");
+      run = start(() -> lock("m", "--ttl", "2s", "--timeout", "3s", "--", "true"));
+      Await.until("the command waits", () -> keys("m/").size() == 2);
+    } finally {
+      store = shared;
+    }
+    assertThatThrownBy(run::get).rootCause().hasMessageContaining("so nothing was run");
+  }
+
   /// The key of the leader is older than that of the host.
   @Test
   void hostThatLosesItsLeaseWhileItWaitsStandsAgain() throws Exception {
