@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
+import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.UserLogin;
 import io.raftctl.testing.Await;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -241,6 +243,20 @@ class NodeUsersEndToEndTest {
     assertThat(login.renew()).as("after the change").isTrue();
     manage("user/changepw", "{'name':'ann','password':'other'}");
     assertThat(login.renew()).as("without the password").isFalse();
+  }
+
+  @Test
+  void benchLogsInAtEachClusterThatItCompares(@TempDir Path other) throws Exception {
+    try (OneNodeStore open = new OneNodeStore(other)) {
+      String bench =
+          "bench -e %s --against %s --protocol etcd --clients 1 --runs 1 --warmup 1ms --time 500ms"
+              .formatted(addresses.get(leader - 1), open.address());
+      nodes
+          .command(bench.split(" "))
+          .with(Map.of("RAFTCTL_USER", "root", "RAFTCTL_PASSWORD_FILE", "password"))
+          .run()
+          .assertExit(0);
+    }
   }
 
   private void awaitEvent(Path out, String value) {

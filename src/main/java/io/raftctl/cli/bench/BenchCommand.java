@@ -5,6 +5,7 @@ import io.raftctl.benchmark.ClusterTimes;
 import io.raftctl.benchmark.CommandTimes;
 import io.raftctl.benchmark.Comparison;
 import io.raftctl.benchmark.Load;
+import io.raftctl.benchmark.LoadResult;
 import io.raftctl.benchmark.LoadRun;
 import io.raftctl.benchmark.TemporaryCluster;
 import io.raftctl.cli.command.Options;
@@ -149,13 +150,23 @@ public final class BenchCommand extends Subcommand {
     try (TemporaryCluster own = running == null ? clusters.start() : null) {
       Endpoints measured = own == null ? Objects.requireNonNull(running) : own.endpoints();
       LoadReport to = new LoadReport(report, own == null ? null : clusters);
-      Comparison.Run run = () -> new LoadRun(load, own).run(measured, timeout());
-      return other == null
-          ? later(to::print, run.run())
-          : later(
-              new ComparisonReport(report, to)::print,
-              Comparison.of(runs(5), run, () -> new LoadRun(load, null).run(other, timeout())));
+      if (other == null) {
+        return later(to::print, new LoadRun(load, own).run(measured, timeout()));
+      }
+      Comparison pairs =
+          Comparison.of(
+              runs(5),
+              () -> runInTurn(new LoadRun(load, own), measured, report.console()),
+              () -> runInTurn(new LoadRun(load, null), other, report.console()));
+      return later(new ComparisonReport(report, to)::print, pairs);
     }
+  }
+
+  /// A process has one login, and only its own cluster accepts it. So each turn logs in again.
+  private LoadResult runInTurn(LoadRun run, Endpoints cluster, Console console)
+      throws ClusterException, InterruptedException {
+    TlsOptions.useEnvironment(console, cluster);
+    return run.run(cluster, timeout());
   }
 
   private CommandTimes command(ClusterLauncher clusters, Console console)
