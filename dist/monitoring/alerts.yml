@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "One in a hundred syncs of {{ $labels.instance }} takes more than 250 ms"
           description: Give the data directory a faster disk, or one of its own.
-      # Streams count only when they end, as after a change of permissions. Probes fail at each start.
+      # This rule ignores streams, which a change of permissions ends, and probes, which fail at each start.
       - alert: RaftctlRequestsFail
         expr: >-
           sum by (job, instance, kind) (rate(raftctl_requests_total{

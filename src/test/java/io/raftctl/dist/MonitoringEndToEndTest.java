@@ -68,7 +68,7 @@ class MonitoringEndToEndTest {
 
   /// A change of permissions ends streams with `Unavailable`, and a probe fails during each start.
   @Test
-  void failedWritesAreAnAlertButEndedStreamsAndProbesAreNone() throws Exception {
+  void alertAboutFailedRequestsIgnoresStreamsAndProbes() throws Exception {
     String series =
         Stream.of(
                 "etcdserverpb.KV/Put",

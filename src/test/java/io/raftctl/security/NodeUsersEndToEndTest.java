@@ -232,7 +232,7 @@ class NodeUsersEndToEndTest {
   }
 
   @Test
-  void commandLogsInWhileItsFileIsAheadOfThePassword() throws Exception {
+  void commandUsesTheOldPasswordUntilTheNewOneWorks() throws Exception {
     String[] inFile = {"secret"};
     Endpoints node = Endpoints.parse(addresses.get(leader - 1), "test");
     UserLogin login = new UserLogin(node, "ann", () -> inFile[0], Duration.ofSeconds(10));

@@ -162,13 +162,17 @@ public final class EtcdMembers implements AutoCloseable {
     }
   }
 
-  /// Runs `etcdctl` of release 3.5.
-  public ProcessRun tryCtl(String endpoints, String arguments) throws Exception {
+  /// A command of the `etcdctl` of release 3.5.
+  public Order ctlCommand(String endpoints, String arguments) {
     List<String> command = new ArrayList<>(List.of(Programs.of("etcd-3.5", "etcdctl").toString()));
     command.add("--endpoints=" + endpoints);
     command.addAll(clientFlags);
     command.addAll(List.of(arguments.split(" ")));
-    return Order.of(folder, command.toArray(String[]::new)).run();
+    return Order.of(folder, command.toArray(String[]::new));
+  }
+
+  public ProcessRun tryCtl(String endpoints, String arguments) throws Exception {
+    return ctlCommand(endpoints, arguments).run();
   }
 
   /// The output of an `etcdctl` that must succeed.

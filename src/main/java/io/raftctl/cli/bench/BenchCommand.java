@@ -162,7 +162,7 @@ public final class BenchCommand extends Subcommand {
     }
   }
 
-  /// A process has one login, and only its own cluster accepts it. So each turn logs in again.
+  /// Logs in first, because a process keeps one login and each cluster needs its own.
   private LoadResult runInTurn(LoadRun run, Endpoints cluster, Console console)
       throws ClusterException, InterruptedException {
     TlsOptions.useEnvironment(console, cluster);

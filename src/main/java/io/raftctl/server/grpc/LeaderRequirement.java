@@ -13,8 +13,8 @@ import java.util.Set;
 /// are refused. Their streams end when it has known none for some time. The clients then ask
 /// another node. Only the thread that serves the sockets uses it.
 ///
-/// A node that has just started lets the calls wait for its first leader. Etcd serves no client
-/// before that, so its watches outlast a restart of all members.
+/// Until a node has caught up after its start, the calls wait for a leader instead. So watches
+/// outlast a restart of all members, as they do in etcd.
 public final class LeaderRequirement {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 

@@ -12,7 +12,6 @@ import io.raftctl.testing.EtcdMembers;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
-import io.raftctl.testing.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -217,11 +216,10 @@ class AuthEndToEndTest {
   @Test
   void watchOfEtcdctlOutlastsARestartOfAllMembers() throws Exception {
     enable();
-    String command = "--endpoints=" + members.endpoints() + " " + ANN + "watch app/w";
-    String etcdctl = Programs.of("etcd-3.5", "etcdctl").toString();
     Path out = folder.resolve("watch.out");
     Process watch =
-        ProcessRun.Order.of(folder, "sh", "-c", "exec \"$0\" " + command, etcdctl)
+        members
+            .ctlCommand(members.endpoints(), ANN + "watch app/w")
             .start(out, folder.resolve("watch.err"));
     try {
       awaitEvent(watch, out, "before");

@@ -405,31 +405,41 @@ class LockCommandTest {
   /// Another host may get the lock when the lease ends, so the command must end before that.
   @Test
   void silentClusterEndsTheCommand(@TempDir Path other) throws Exception {
-    OneNodeStore shared = store;
-    CompletableFuture<End> run;
-    try (OneNodeStore silent = new OneNodeStore(other)) {
-      store = silent;
-      run = start(() -> lock("d", "--ttl", "2s", "--", "sh", "-c", "touch d; sleep 60"));
-      awaitFile("d");
-    } finally {
-      store = shared;
-    }
+    CompletableFuture<End> run =
+        beforeAnOutage(
+            other,
+            () -> {
+              var holder =
+                  start(() -> lock("d", "--ttl", "2s", "--", "sh", "-c", "touch d; sleep 60"));
+              awaitFile("d");
+              return holder;
+            });
     assertThat(run.get()).isEqualTo(new End(123, "raftctl: the lock 'd' was lost\n"));
   }
 
   @Test
   void silentClusterEndsTheWait(@TempDir Path other) throws Exception {
+    CompletableFuture<End> run =
+        beforeAnOutage(
+            other,
+            () -> {
+              putKeyOfACandidate("m");
+              var waiter = start(() -> lock("m", "--ttl", "2s", "--timeout", "3s", "--", "true"));
+              Await.until("the command waits", () -> keys("m/").size() == 2);
+              return waiter;
+            });
+    assertThatThrownBy(run::get).rootCause().hasMessageContaining("so nothing was run");
+  }
+
+  /// Runs the steps against a node of their own, and then stops that node.
+  private static <T> T beforeAnOutage(Path data, Supplier<T> steps) throws Exception {
     OneNodeStore shared = store;
-    CompletableFuture<End> run;
-    try (OneNodeStore silent = new OneNodeStore(other)) {
-      store = silent;
-      putKeyOfACandidate("m");
-      run = start(() -> lock("m", "--ttl", "2s", "--timeout", "3s", "--", "true"));
-      Await.until("the command waits", () -> keys("m/").size() == 2);
+    try (OneNodeStore own = new OneNodeStore(data)) {
+      store = own;
+      return steps.get();
     } finally {
       store = shared;
     }
-    assertThatThrownBy(run::get).rootCause().hasMessageContaining("so nothing was run");
   }
 
   /// The key of the leader is older than that of the host.

@@ -1,5 +1,8 @@
 package io.raftctl.server.etcd;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -90,6 +93,10 @@ final class OneNode implements AutoCloseable {
             .start();
     address = new Address("127.0.0.1", server.getPort());
     channel = Channels.open(io, new InetSocketAddress(address.host(), address.port()));
+  }
+
+  void put(String key) {
+    assertThat(store.apply(1, ("put " + key + " v").getBytes(UTF_8)).ok()).isTrue();
   }
 
   @Override

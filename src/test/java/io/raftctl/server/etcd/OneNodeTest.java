@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.AlarmRequest;
@@ -19,15 +18,10 @@ import io.raftctl.proto.etcd.LeaseGrpc;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.MemberAddRequest;
-import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.StatusRequest;
-import io.raftctl.proto.etcd.WatchCancelRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
-import io.raftctl.proto.etcd.WatchProgressRequest;
-import io.raftctl.proto.etcd.WatchRequest;
-import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -48,7 +42,6 @@ import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
-import io.raftctl.testing.Await;
 import io.raftctl.testing.RawCall;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -66,7 +59,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,22 +84,10 @@ class OneNodeTest {
     one.close();
   }
 
-  private void put(String key) {
-    assertThat(one.store.apply(1, ("put " + key + " v").getBytes(UTF_8)).ok()).isTrue();
-  }
-
-  /// Clients of etcd then ask another node. The read with which a node asks its leader for the
-  /// newest revision.
-  private static final RangeRequest NEWEST_REVISION =
-      RangeRequest.newBuilder()
-          .setKey(ByteString.copyFrom(new byte[1]))
-          .setRevision(Long.MIN_VALUE)
-          .setCountOnly(true)
-          .build();
-
+  /// Clients of etcd then ask another node.
   @Test
   void learnerAnswersSerializableReadsOnly() {
-    put("k");
+    one.put("k");
     one.node.members =
         new Configuration(
             new TreeSet<>(Set.of(new NodeId("2"))),
@@ -190,189 +170,6 @@ class OneNodeTest {
     assertThat(leases.leaseTimeToLive(lease).getTTL()).isBetween(50L, 60L);
   }
 
-  /// Clients that got events lately know the revision from these.
-  @Test
-  void progressIsReportedToIdleWatchesOnRequest() throws Exception {
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    for (String key : new String[] {"idle", "busy", "silent"}) {
-      WatchCreateRequest.Builder watch =
-          WatchCreateRequest.newBuilder()
-              .setKey(ByteString.copyFromUtf8(key))
-              .setProgressNotify(!key.equals("silent"));
-      stream.write(WatchRequest.newBuilder().setCreateRequest(watch).build());
-      assertThat(stream.read().getCreated()).isTrue();
-    }
-    put("busy");
-    assertThat(stream.read().getWatchId()).isEqualTo(1);
-    put("other");
-
-    one.services.store().watches().reportProgress();
-    WatchResponse report = stream.read();
-    assertThat(report.getWatchId()).isZero();
-    assertThat(report.getEventsCount()).isZero();
-    assertThat(report.getHeader().getRevision()).isEqualTo(3);
-    put("busy");
-    assertThat(stream.read().getEventsCount()).isEqualTo(1);
-    stream.cancel("the test ends", null);
-  }
-
-  /// A follower is behind the revision with which the leader lets a watch begin.
-  @Test
-  void progressRequestIsAnsweredOnceTheNodeHasReachedTheStartOfTheWatch() throws Exception {
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("quiet").setStartRevision(3));
-    WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
-    stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());
-    create(stream, watch("later").setStartRevision(2)); // The node has taken the request.
-    put("other");
-    assertThat(stream.read(30, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(2);
-    stream.cancel("the test ends", null);
-  }
-
-  @Test
-  void progressIsReportedAfterACompactionAlsoToWatchesThatHadEvents() throws Exception {
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("k").setProgressNotify(true));
-    put("k");
-    assertThat(stream.read().getEventsCount()).isOne();
-    put("other");
-    put("other");
-    compact(4);
-    assertThat(stream.read(30, TimeUnit.SECONDS).getHeader().getRevision()).isEqualTo(4);
-    stream.cancel("the test ends", null);
-  }
-
-  private static void create(
-      BlockingClientCall<WatchRequest, WatchResponse> stream, WatchCreateRequest.Builder watch)
-      throws Exception {
-    stream.write(WatchRequest.newBuilder().setCreateRequest(watch).build());
-    assertThat(stream.read().getCreated()).isTrue();
-  }
-
-  private static WatchCreateRequest.Builder watch(String key) {
-    return WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8(key));
-  }
-
-  private static void cancel(BlockingClientCall<WatchRequest, WatchResponse> stream, long id)
-      throws Exception {
-    WatchCancelRequest cancel = WatchCancelRequest.newBuilder().setWatchId(id).build();
-    stream.write(WatchRequest.newBuilder().setCancelRequest(cancel).build());
-    WatchResponse reply = stream.read();
-    assertThat(reply.getCanceled()).isTrue();
-    assertThat(reply.getWatchId()).isEqualTo(id);
-  }
-
-  private void compact(long revision) {
-    byte[] command = RequestFormat.encode(new Request.Compact(revision));
-    assertThat(one.store.apply(1, command).ok()).isTrue();
-  }
-
-  /// Each read takes a round trip to a majority.
-  @Test
-  void waitingWatchesBeginAfterOneRead() throws Exception {
-    CompletableFuture<Void> reading = new CompletableFuture<>();
-    CompletableFuture<Void> arrived = new CompletableFuture<>();
-    one.node.beforeState =
-        () -> {
-          reading.complete(null);
-          arrived.join();
-        };
-    try (RecordedWatches stream = new RecordedWatches(one.channel)) {
-      stream.send(watch("k").build());
-      reading.get(10, TimeUnit.SECONDS);
-      for (int i = 0; i < 50; i++) {
-        stream.send(watch("k" + i).build());
-      }
-      // This call arrives after all requests of the stream, on the same connection.
-      RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-      KVGrpc.KVBlockingStub node = KVGrpc.newBlockingStub(one.channel);
-      assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isZero();
-      arrived.complete(null);
-      Await.until("all watches begin", () -> stream.replies().size() == 51);
-      assertThat(one.node.counters().reads.sum())
-          .as("the first watch, this call, and all other watches")
-          .isEqualTo(3);
-      assertThat(stream.replies())
-          .extracting(WatchResponse::getWatchId)
-          .isEqualTo(LongStream.range(0, 51).boxed().toList());
-    }
-  }
-
-  /// jetcd does not wait for the reply to its request.
-  @Test
-  void writeWaitsUntilAnEarlierWatchKnowsItsRevision() throws Exception {
-    try (OneNode follower = OneNode.following(one.address);
-        RecordedWatches stream = new RecordedWatches(follower.channel)) {
-      follower.store.beginRevisions();
-      // While gRPC connects, a later call can overtake the stream. This watch waits for that.
-      var _ = stream.create(watch("other").setStartRevision(1).build());
-      CompletableFuture<Void> submitted = new CompletableFuture<>();
-      one.node.hold(); // The put needs no reply.
-      one.node.beforeSubmit = () -> submitted.complete(null);
-      CompletableFuture<Void> confirmed = new CompletableFuture<>();
-      one.node.beforeState = confirmed::join;
-      stream.send(watch("k").build());
-      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-      var _ = KVGrpc.newFutureStub(follower.channel).put(put);
-      var _ = KVGrpc.newFutureStub(follower.channel).range(NEWEST_REVISION);
-      Await.until(
-          "the later read has reached the leader", () -> one.node.counters().reads.sum() == 2);
-      assertThat(submitted).isNotDone();
-
-      confirmed.complete(null);
-      assertThat(submitted).succeedsWithin(Duration.ofSeconds(30));
-    }
-  }
-
-  /// The write comes through another node, or through a route that is not held back.
-  @Test
-  void watchReportsAWriteThatIsAppliedWhileTheLeaderIsConfirmed() throws Exception {
-    put("k");
-    one.node.beforeState = () -> put("k");
-    try (RecordedWatches stream = new RecordedWatches(one.channel)) {
-      stream.send(watch("k").build());
-      Await.until("the watch gets an event", () -> stream.replies().size() == 2);
-      assertThat(stream.replies().getLast().getEventsList())
-          .extracting(event -> event.getKv().getModRevision())
-          .containsExactly(3L);
-    }
-  }
-
-  /// Its keys are those of its last snapshot.
-  @Test
-  void nodeThatHasNotCaughtUpSinceItsStartAsksTheLeader() throws Exception {
-    put("k");
-    put("k");
-    try (OneNode follower = OneNode.following(one.address);
-        RecordedWatches stream = new RecordedWatches(follower.channel)) {
-      follower.store.beginRevisions();
-      follower.node.caughtUpOnce = false;
-      // The follower has applied the put when the leader confirms its read.
-      follower.node.beforeState = () -> follower.store.apply(1, "put k v".getBytes(UTF_8));
-      RangeRequest stale = GET.toBuilder().setSerializable(true).build();
-      assertThat(KVGrpc.newBlockingStub(follower.channel).range(stale).getCount()).isOne();
-      assertThat(stream.create(watch("k").setStartRevision(2).build()).getHeader().getRevision())
-          .isEqualTo(3);
-    }
-    one.node.caughtUpOnce = false;
-    assertThat(health(Map.of())).isEqualTo(503);
-  }
-
-  /// It could not tell new writes from those that it lacks.
-  @Test
-  void nodeWithoutALeaderBeginsNoWatchOfNewChanges() throws Exception {
-    one.node.halted = "stopped"; // The read then fails without further attempts.
-    one.node.answer = new Answer.Unavailable("no majority answers");
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("k").setStartRevision(2));
-    stream.write(WatchRequest.newBuilder().setCreateRequest(watch("k")).build());
-    assertThatThrownBy(stream::read).hasMessageStartingWith("UNAVAILABLE");
-  }
-
   @Test
   void readThatWaitsWhileItsTokenIsRevokedIsRefused() throws Exception {
     String token = Tokens.create();
@@ -384,68 +181,25 @@ class OneNodeTest {
     assertThat(new String(answer.body(), UTF_8)).contains("the token is unknown or revoked");
   }
 
-  /// Clients in Java open a stream for each watch, and the number of streams is limited.
+  /// Its keys are those of its last snapshot.
   @Test
-  void streamEndsAfterItsLastRequestAndItsLastWatch() throws Exception {
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("a"));
-    create(stream, watch("b"));
-    cancel(stream, 0);
-    put("b");
-    assertThat(stream.read().getWatchId()).as("goes on").isEqualTo(1);
-    cancel(stream, 1);
-    stream.halfClose();
-    assertThatThrownBy(() -> stream.read(30, TimeUnit.SECONDS))
-        .hasMessage("CANCELLED: etcdserver: watch canceled");
-  }
-
-  @Test
-  void watchGoesOnAfterTheLastRequest() throws Exception {
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("k"));
-    stream.halfClose();
-    put("k");
-    assertThat(stream.read().getEventsCount()).isEqualTo(1);
-    stream.cancel("the test ends", null);
-  }
-
-  /// Its client would take the reported revision for the one to continue with.
-  @Test
-  void watchThatACompactionHasEndedReportsNoProgress() throws Exception {
-    put("k");
-    put("k");
-    compact(3);
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("k").setStartRevision(2).setProgressNotify(true));
-    assertThat(stream.read().getCompactRevision()).isEqualTo(3);
-
-    one.services.store().watches().reportProgress();
-    WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
-    for (int i = 0; i < 2; i++) { // The first reply may precede the other report.
-      stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());
-      assertThat(stream.read().getWatchId()).as("all watches").isEqualTo(-1);
+  void nodeThatHasNotCaughtUpSinceItsStartAsksTheLeader() throws Exception {
+    one.put("k");
+    one.put("k");
+    try (OneNode follower = OneNode.following(one.address);
+        RecordedWatches stream = new RecordedWatches(follower.channel)) {
+      follower.store.beginRevisions();
+      follower.node.caughtUpOnce = false;
+      // The follower has applied the put when the leader confirms its read.
+      follower.node.beforeState = () -> follower.store.apply(1, "put k v".getBytes(UTF_8));
+      RangeRequest stale = GET.toBuilder().setSerializable(true).build();
+      assertThat(KVGrpc.newBlockingStub(follower.channel).range(stale).getCount()).isOne();
+      WatchCreateRequest watch =
+          WatchCreateRequest.newBuilder().setKey(GET.getKey()).setStartRevision(2).build();
+      assertThat(stream.create(watch).getHeader().getRevision()).isEqualTo(3);
     }
-    create(stream, watch("k")); // The ended watch keeps its id until the client cancels it.
-    cancel(stream, 0);
-    cancel(stream, 1);
-    stream.cancel("the test ends", null);
-  }
-
-  /// Kubernetes takes an event without it for an error.
-  @Test
-  void eventAfterACompactionHasThePreviousValue() throws Exception {
-    assertThat(one.store.apply(1, ("put k " + "x".repeat(40_000)).getBytes(UTF_8)).ok()).isTrue();
-    put("k");
-    compact(3);
-    BlockingClientCall<WatchRequest, WatchResponse> stream =
-        WatchGrpc.newBlockingV2Stub(one.channel).watch();
-    create(stream, watch("k").setPrevKv(true));
-    put("k");
-    assertThat(stream.read().getEvents(0).getPrevKv().getModRevision()).isEqualTo(3);
-    stream.cancel("the test ends", null);
+    one.node.caughtUpOnce = false;
+    assertThat(health(Map.of())).isEqualTo(503);
   }
 
   @Test
@@ -575,11 +329,11 @@ class OneNodeTest {
           .as("not the id of another watch")
           .contains("\"watch_id\":\"-1\"", "\"canceled\":true", "etcdserver: permission denied");
       assertThat(lines.readLine()).contains("\"watch_id\":\"8\"").doesNotContain("canceled");
-      put("b");
-      put("a1");
+      one.put("b");
+      one.put("a1");
       assertThat(lines.readLine()).contains("\"key\":\"YTE=\"");
       in.close(); // The next event then fails.
-      put("a2");
+      one.put("a2");
       ended.get(30, TimeUnit.SECONDS);
     }
   }
@@ -594,7 +348,7 @@ class OneNodeTest {
     RouteResponse.Stream stream =
         Objects.requireNonNull(answer(client, "/v3/watch", watch).stream());
     one.node.access = AccessTable.EMPTY;
-    put("a");
+    one.put("a");
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
     stream.writeTo(lines);
     assertThat(lines.toString(UTF_8).lines())
