@@ -1,5 +1,6 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.CommandRun;
@@ -74,7 +75,7 @@ public final class WatchCommand extends Subcommand {
     StoreClient store = new StoreClient(client.client(report.console()));
     try (WatchFeed feed = store.watch(keys, StoreOptions.number(from), false)) {
       while (!report.console().isClosed()) { // This also flushes the output.
-        for (KeyValue change : feed.take().events()) {
+        for (KeyValue change : nextChanges(feed)) {
           if (words.isEmpty()) {
             KeyText.change(change, many, report);
           } else {
@@ -90,6 +91,19 @@ public final class WatchCommand extends Subcommand {
       }
     }
     return ExitCode.DONE;
+  }
+
+  /// Waits for changes. If the cluster is unavailable, the error says where to continue.
+  private static List<KeyValue> nextChanges(WatchFeed feed) throws ClusterException {
+    try {
+      return feed.take().events();
+    } catch (ClusterException e) {
+      throw e.problem().code() != ErrorCode.UNAVAILABLE || feed.nextRevision() == 0
+          ? e
+          : ClusterException.unavailable(
+              e.problem().message(),
+              "try again; 'raftctl watch' continues with --from " + feed.nextRevision());
+    }
   }
 
   /// The variables for a change.

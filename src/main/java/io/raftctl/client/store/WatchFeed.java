@@ -73,11 +73,13 @@ public final class WatchFeed implements AutoCloseable {
       throw e.problem().code() != ErrorCode.UNAVAILABLE
           ? e
           : ClusterException.unavailable(
-              "the watch has ended: " + e.problem().message(),
-              cursor.next() == 0
-                  ? ""
-                  : "try again; 'raftctl watch' continues with --from " + cursor.next());
+              "the watch has ended: " + e.problem().message(), "try again");
     }
+  }
+
+  /// The first revision whose changes were not returned yet; 0 if the watch has not begun.
+  public long nextRevision() {
+    return cursor.next();
   }
 
   /// Reads until the node reports changes or its progress. Empty if a new connection is due before.

@@ -6,10 +6,12 @@ import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `watch` against a node. A watch without an error does not end by itself, so the tests use a
 /// command that fails, or close the output.
+@Slow
 class WatchCommandTest {
   @TempDir private static Path folder;
 
@@ -132,6 +135,28 @@ class WatchCommandTest {
                 "raftctl: revision %d was compacted, so changes are missing; the oldest"
                     .concat(" revision is %d\n")
                     .formatted(first, second)));
+  }
+
+  @Test
+  void errorAfterAnOutageNamesTheRevisionToContinueWith(@TempDir Path own) throws Exception {
+    long revision;
+    CompletableFuture<Run> watch;
+    try (OneNodeStore lost = new OneNodeStore(own)) {
+      revision =
+          lost.shell
+              .run("put", "k", "v", "--if-revision", "0", "-o", "json")
+              .json()
+              .getLong("revision");
+      String[] words = {"watch", "k", "--from=" + revision, "--", "touch", own + "/seen"};
+      watch =
+          CompletableFuture.supplyAsync(() -> lost.shell.run(words), Thread::startVirtualThread);
+      Await.until("the change is reported", () -> Files.exists(own.resolve("seen")));
+    }
+
+    assertThat(watch.join().code()).isEqualTo(ExitCode.UNAVAILABLE);
+    assertThat(watch.join().err())
+        .endsWith(
+            "; try again; 'raftctl watch' continues with --from %d\n".formatted(revision + 1));
   }
 
   @Test

@@ -41,7 +41,8 @@ class WatchFeedTest {
 
         assertThat(problem.code()).isEqualTo(ErrorCode.UNAVAILABLE);
         assertThat(problem.message()).isEqualTo("the watch has ended: the nodes do not answer it");
-        assertThat(problem.hint()).isEqualTo("try again; 'raftctl watch' continues with --from 7");
+        assertThat(problem.hint()).isEqualTo("try again");
+        assertThat(feed.nextRevision()).isEqualTo(7);
       }
     }
   }
@@ -135,7 +136,7 @@ class WatchFeedTest {
 
       assertThat(Thread.interrupted()).isTrue();
       assertThat(problem.message()).isEqualTo("the watch has ended: interrupted");
-      assertThat(problem.hint()).endsWith("continues with --from 8");
+      assertThat(feed.nextRevision()).isEqualTo(8);
     }
   }
 }
