@@ -168,7 +168,10 @@ final class KnownMembers implements ClusterCheck {
     GrpcTransport connected = transport;
     if (status.leads() || address == null || connected == null) {
       return new Refusal(
-          false, "node " + node + " is not a member; add it with 'raftctl member add'");
+          false,
+          status.members().removed().contains(node)
+              ? "node " + node + " is being removed"
+              : "node " + node + " is not a member; add it with 'raftctl member add'");
     }
     connected.connectTo(node, address);
     return null;

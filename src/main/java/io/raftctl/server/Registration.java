@@ -116,7 +116,9 @@ final class Registration implements AutoCloseable {
     Configuration members = status.members();
     String recorded = members.addresses().get(served.id());
     if (!members.contains(served.id())) {
-      return seeds.isEmpty();
+      // A removal in the log may still be replaced, or may need this node as its leader. A request
+      // to join would be refused, and would end the node too early.
+      return seeds.isEmpty() || members.removed().contains(served.id());
     }
     if (recorded != null && host.listensAt(recorded)) {
       return leaderless < LEADERLESS_PAUSES;

@@ -78,6 +78,9 @@ public final class EchoNode implements Node {
   /// Called by the node's thread before it answers a request for the state.
   public volatile Runnable beforeState = () -> {};
 
+  /// Called by the thread that reads the status.
+  public volatile Runnable beforeStatus = () -> {};
+
   /// The number of membership changes that were made and answered.
   public final AtomicInteger changes = new AtomicInteger();
 
@@ -245,6 +248,7 @@ public final class EchoNode implements Node {
 
   @Override
   public NodeStatus status() {
+    beforeStatus.run();
     long last = commitIndex();
     Configuration committed = committedMembers;
     return new NodeStatus(

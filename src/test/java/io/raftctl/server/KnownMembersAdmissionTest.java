@@ -6,6 +6,7 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.NodeGate;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
@@ -21,6 +22,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,20 @@ class KnownMembersAdmissionTest {
   void messagesWithoutAnAddressAreAccepted() {
     node.members = Configuration.of(List.of(ONE, TWO));
     assertThat(knownMembers.refusal(TWO, 7, null, null)).isNull();
+  }
+
+  @Test
+  void leaderDoesNotAdviseToAddANodeThatItIsRemoving() {
+    node.role = "leader";
+    node.committedMembers = Configuration.of(List.of(TWO, FOUR));
+    node.members =
+        new MembershipChange(
+                new TreeSet<>(List.of(FOUR)), new TreeSet<>(), new TreeSet<>(), new TreeMap<>())
+            .from(node.committedMembers);
+
+    assertThat(knownMembers.refusal(TWO, 7, address(), null))
+        .isEqualTo(new ClusterCheck.Refusal(false, "node 2 is being removed"));
+    assertThat(knownMembers.refusal(ONE, 7, address(), null).why()).contains("member add");
   }
 
   /// A node with an empty directory and the id of a member must not receive the messages to that

@@ -94,7 +94,8 @@ public record MemberService(
       }
     }
     NodeId leader = now.leader();
-    if (leader != null && !leader.equals(served.id()) && !isPassedOn) {
+    // A leader that is being removed has no address any more, so the sender has to try again.
+    if (leader != null && !now.leads() && !isPassedOn && served.addressOf(leader) != null) {
       peers.changeMembers(leader, change, incarnation);
     } else {
       change(incarnation == 0 ? change : change.sentByTheNodes(), Limits.TIMEOUT_DEFAULT);
