@@ -116,8 +116,8 @@ final class Registration implements AutoCloseable {
     Configuration members = status.members();
     String recorded = members.addresses().get(served.id());
     if (!members.contains(served.id())) {
-      // A removal in the log may still be replaced, or may need this node as its leader. A request
-      // to join would be refused, and would end the node too early.
+      // This node must run until its removal is committed. A request to join would be refused, and
+      // the refusal would end the node.
       return seeds.isEmpty() || members.removed().contains(served.id());
     }
     if (recorded != null && host.listensAt(recorded)) {

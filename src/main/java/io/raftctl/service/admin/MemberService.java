@@ -94,7 +94,8 @@ public record MemberService(
       }
     }
     NodeId leader = now.leader();
-    // A leader that is being removed has no address any more, so the sender has to try again.
+    // This node has no address of a leader that is being removed. It then answers "not leader",
+    // and the sender tries again.
     if (leader != null && !now.leads() && !isPassedOn && served.addressOf(leader) != null) {
       peers.changeMembers(leader, change, incarnation);
     } else {
