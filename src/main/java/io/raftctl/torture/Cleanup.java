@@ -58,7 +58,7 @@ final class Cleanup {
       atExit.unset(); // After a signal during the healing, it heals again.
     }
     if (!keysKept) {
-      deleteKeys(new ClusterClient(endpoints.get(), TIMEOUT), prefix);
+      deleteKeys(new ClusterClient(endpoints.get(), TIMEOUT).series(), prefix);
     }
   }
 

@@ -12,22 +12,32 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the counters' replies with the values on every node. No command may be in flight, and
 /// every node must have applied all committed entries.
+///
+/// Its clients are [series][ClusterClient#series]. A round on a busy machine leaves hundreds of
+/// unknown outcomes, and each search for the leader costs a connection to every node.
 public final class CounterChecker {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final SortedMap<String, String> nodes;
+  /// By node id, a client that asks only this node.
+  private final SortedMap<String, ClusterClient> nodes = new TreeMap<>();
+
   private final ClusterClient client;
   private final List<CounterVerdict> verdicts = new ArrayList<>();
   private Tally tally = Tally.NONE;
 
   /// @param nodes the nodes' client addresses by id
   public CounterChecker(SortedMap<String, String> nodes, Endpoints endpoints) {
-    this.nodes = nodes;
-    this.client = new ClusterClient(endpoints, TIMEOUT);
+    nodes.forEach((id, address) -> this.nodes.put(id, client(Endpoints.parse(address, "torture"))));
+    this.client = client(endpoints);
+  }
+
+  private static ClusterClient client(Endpoints endpoints) {
+    return new ClusterClient(endpoints, TIMEOUT).series();
   }
 
   /// The outcomes of all counters' commands.
@@ -38,12 +48,16 @@ public final class CounterChecker {
   /// Finds the outcomes of all commands of a counter. A command that has not been applied by now is
   /// cancelled, so that the value is final once the nodes agree again.
   public void resolve(Counter counter) throws ClusterException, InterruptedException {
-    CounterVerdict verdict = new CounterVerdict(counter.key());
+    resolve(counter.key(), counter.finish());
+  }
+
+  void resolve(String key, List<Outcome> outcomes) throws ClusterException {
+    CounterVerdict verdict = new CounterVerdict(key);
     verdicts.add(verdict);
     long acknowledged = 0;
     long refused = 0;
     long unknown = 0;
-    for (Outcome outcome : counter.finish()) {
+    for (Outcome outcome : outcomes) {
       switch (outcome) {
         case Outcome.Done done -> {
           acknowledged++;
@@ -103,10 +117,8 @@ public final class CounterChecker {
 
   /// The value of a key on this node alone; null if the key is missing.
   private @Nullable String held(String node, String key) throws ClusterException {
-    Endpoints alone = Endpoints.parse(String.valueOf(nodes.get(node)), "torture");
-    ClusterClient client = new ClusterClient(alone, TIMEOUT);
     try {
-      ReadReply reply = client.read("get " + key, "stale");
+      ReadReply reply = Objects.requireNonNull(nodes.get(node)).read("get " + key, "stale");
       return reply.ok() ? reply.reply() : null;
     } catch (ClusterException e) {
       throw ClusterException.unavailable(
