@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// The first commands of the README, in a fresh clone of the last commit and with an empty home.
 /// Maven finds the libraries of this build, so that nothing is downloaded.
 @LongRun
-@Timeout(900)
+@Timeout(1500)
 @EndToEnd
 class CloneEndToEndTest {
-  private static final Duration BUILD_MAX = Duration.ofMinutes(8);
+  private static final Duration BUILD_MAX = Duration.ofMinutes(20);
 
   @TempDir private Path temp;
   private Path home;

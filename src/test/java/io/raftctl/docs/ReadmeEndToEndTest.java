@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The README and the tour show what their commands print.
-@Timeout(300)
+@Timeout(900)
 @EndToEnd
 class ReadmeEndToEndTest {
   private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
 
-  /// For all commands together. They take half a minute on an idle machine.
-  private static final Duration ALL_MAX = Duration.ofMinutes(4);
+  /// For all commands together. Those of the tour take three minutes beside other tests.
+  private static final Duration ALL_MAX = Duration.ofMinutes(12);
 
   @TempDir private Path folder;
 

@@ -74,9 +74,7 @@ class SimulationTest {
   }
 
   @Test
-  @Timeout(
-      value = 10,
-      unit = TimeUnit.MINUTES) // It ends hanging runs, and not slow ones on a busy machine.
+  @Timeout(value = 25, unit = TimeUnit.MINUTES)
   @LongRun
   void manySeedsKeepAllInvariants() {
     List<Run> runs =

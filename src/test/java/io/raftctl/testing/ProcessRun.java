@@ -9,8 +9,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// A process that has ended: its exit code and what it wrote.
 ///
@@ -107,7 +111,8 @@ public record ProcessRun(int exit, String out, String err) {
         String out = Files.readString(files.get(2 * i));
         String err = Files.readString(files.get(2 * i + 1));
         if (!ended) {
-          throw new AssertionError("still running: " + orders.get(i) + "\n" + out + "\n" + err);
+          throw new AssertionError(
+              "still running: %s\n%s%s\n%s".formatted(orders.get(i), mainStack(process), out, err));
         }
         runs.add(new ProcessRun(process.exitValue(), out, err));
       }
@@ -120,6 +125,32 @@ public record ProcessRun(int exit, String out, String err) {
       for (Path file : files) {
         Files.delete(file);
       }
+    }
+  }
+
+  /// The stack of the main thread of the first Java among a process and its descendants. Empty if
+  /// there is none, or if it does not answer.
+  private static String mainStack(Process process) throws IOException, InterruptedException {
+    Optional<ProcessHandle> java =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants())
+            .filter(it -> it.info().command().orElse("").endsWith("/java"))
+            .findFirst();
+    if (java.isEmpty()) {
+      return "";
+    }
+    String jcmd = System.getProperty("java.home") + "/bin/jcmd";
+    Path threads = Files.createTempFile("raftctl-test", ".threads");
+    Process dump =
+        new ProcessBuilder(jcmd, Long.toString(java.get().pid()), "Thread.print")
+            .redirectOutput(threads.toFile())
+            .start();
+    try {
+      dump.waitFor(DEADLINE);
+      Matcher main = Pattern.compile("\"main\" (.+\n)+").matcher(Files.readString(threads));
+      return main.find() ? main.group() : "";
+    } finally {
+      dump.destroyForcibly();
+      Files.delete(threads);
     }
   }
 

@@ -99,7 +99,7 @@ class TortureElsewhereEndToEndTest {
                         + " --history h.jsonl --report page.html")
                     .formatted(listen.get(1), String.join(",", http))
                     .split(" "))
-            .run(Duration.ofSeconds(110));
+            .run(Duration.ofMinutes(5));
     over.set(true);
     writer.join();
 

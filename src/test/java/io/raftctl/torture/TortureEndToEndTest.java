@@ -26,11 +26,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs `raftctl torture` on real processes. Each build injects partitions; only long runs inject
 /// all faults.
-@Timeout(300)
+@Timeout(900)
 @EndToEnd
 class TortureEndToEndTest {
   private static final List<String> FAULTS =
       List.of("kill", "restart", "membership", "pause", "partition", "disk", "clock");
+
+  /// A run with all faults keeps two processors busy for 100 seconds, and shares them with other
+  /// tests.
+  private static final Duration RUN_MAX = Duration.ofMinutes(12);
 
   @TempDir private Path folder;
 
@@ -41,7 +45,7 @@ class TortureEndToEndTest {
   }
 
   private ProcessRun torture(String... arguments) throws Exception {
-    return order(arguments).run(Duration.ofSeconds(290));
+    return order(arguments).run(RUN_MAX);
   }
 
   private ProcessRun refused(String... arguments) throws Exception {

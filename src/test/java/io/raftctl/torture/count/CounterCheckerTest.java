@@ -2,20 +2,20 @@ package io.raftctl.torture.count;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.RequestId;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
-import io.raftctl.api.RequestId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Each request of the checker costs a new connection, and a round on a busy machine leaves hundreds
-/// of unknown outcomes.
+/// Each request of the checker costs a new connection, and a round on a busy machine leaves
+/// hundreds of unknown outcomes.
 class CounterCheckerTest {
   private static final int COUNT = 20;
   private static final String STATUS = "GET /v1/status";
