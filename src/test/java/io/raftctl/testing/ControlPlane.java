@@ -110,7 +110,8 @@ public final class ControlPlane implements AutoCloseable {
     return process;
   }
 
-  /// Starts the API server, and returns once it is ready.
+  /// Starts the API server, and returns once it is ready and has filled its cache of ConfigMaps.
+  /// `/readyz` does not wait for this cache, and until then a list with a selector gets status 429.
   public void startApiServer(String endpoints, String moreFlags) throws IOException {
     Process server =
         start(
@@ -132,7 +133,8 @@ public final class ControlPlane implements AutoCloseable {
         () -> {
           assertThat(server.isAlive()).as(() -> log()).isTrue();
           return send("GET", "/readyz", "").statusCode() == 200
-              && send("GET", "/api/v1/namespaces/default", "").statusCode() == 200;
+              && send("GET", "/api/v1/namespaces/default", "").statusCode() == 200
+              && send("GET", MAPS + "?labelSelector=none", "").statusCode() == 200;
         });
   }
 
