@@ -128,8 +128,8 @@ public record ProcessRun(int exit, String out, String err) {
     }
   }
 
-  /// The stack of the main thread of the first Java among a process and its descendants. Empty if
-  /// there is none, or if it does not answer.
+  /// The stack of the main thread of a Java process: this one, or else its first Java descendant.
+  /// Empty if there is no Java process, or if it does not answer.
   private static String mainStack(Process process) throws IOException, InterruptedException {
     Optional<ProcessHandle> java =
         Stream.concat(Stream.of(process.toHandle()), process.descendants())

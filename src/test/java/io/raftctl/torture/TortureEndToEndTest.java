@@ -24,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs `raftctl torture` on real processes. Each build injects partitions; only long runs inject
-/// all faults.
+/// Runs `raftctl torture` on real processes. Only long runs inject faults.
 @Timeout(900)
 @EndToEnd
 class TortureEndToEndTest {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// Compares the counters' replies with the values on every node. No command may be in flight, and
 /// every node must have applied all committed entries.
 ///
-/// Its clients are [series][ClusterClient#series]. A round on a busy machine leaves hundreds of
-/// unknown outcomes, and each search for the leader costs a connection to every node.
+/// The checker searches for the leader again only after a failure. Each search costs a connection
+/// to every node, and a round on a busy machine leaves hundreds of unknown outcomes.
 public final class CounterChecker {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
