@@ -7,8 +7,11 @@ import java.time.Duration;
 /// Nodes refuse larger commands, and clients do not send them. Requests share a stream and are sent
 /// in batches. A batch above the message limit would end the stream for all of them.
 public final class CommandSize {
-  /// The largest command, in bytes. It is also the largest request of a client of etcd.
-  public static final int BYTES_MAX = 3 << 19;
+  /// The largest command that every node takes, in bytes. It is also the default of etcd.
+  public static final int DEFAULT_BYTES_MAX = 3 << 19;
+
+  /// The largest command that `--max-request-bytes` can allow. Etcd recommends no more either.
+  public static final int BYTES_MAX = 10 << 20;
 
   /// A new connection carries this much in two round trips.
   public static final int SMALL_BYTES_MAX = 32 << 10;

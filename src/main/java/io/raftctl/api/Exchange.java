@@ -219,8 +219,9 @@ public final class Exchange {
   private Result exchangeWithLogin() throws IOException {
     Result first = exchange();
     if (first instanceof Answered answer
-        && answer.status() == 403
-        && new String(answer.body(), UTF_8).contains("\"invalid auth token\"")) {
+        && (answer.status() == 401 // From the gateway.
+            || (answer.status() == 403
+                && new String(answer.body(), UTF_8).contains("\"invalid auth token\"")))) {
       stage.set(Stage.UNSENT);
       return Tokens.logInAgain() && !deadline.isOver() ? exchange() : first;
     }

@@ -92,9 +92,12 @@ public record Problem(
         : this;
   }
 
-  /// The problem of a command that is too large for every node.
-  public static Problem tooLarge() {
-    String size = "the command is larger than " + CommandSize.BYTES_MAX + " bytes (1.5 MiB)";
+  /// The problem of a command that is larger than this limit.
+  public static Problem tooLarge(int bytesMax) {
+    String mebibytes = String.valueOf(Math.round(bytesMax * 10.0 / (1 << 20)) / 10.0);
+    String size =
+        "the command is larger than %d bytes (%s MiB)"
+            .formatted(bytesMax, mebibytes.replace(".0", ""));
     return new Problem(ErrorCode.TOO_LARGE, size, "split it into smaller commands");
   }
 

@@ -103,7 +103,7 @@ public final class ClusterClient {
 
   private Outcome submit(int bytes, String field, String command) {
     if (bytes > CommandSize.BYTES_MAX) {
-      return new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge());
+      return new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX));
     }
     Deadline deadline = deadline();
     for (int renewals = 0; ; renewals++) {

@@ -48,6 +48,9 @@ public final class EtcdRefusal {
   /// Adds a hint, because etcd's message does not say which permission is missing.
   public static Problem denied(String text) {
     String message = withoutPrefix(text);
+    if (message.equals("user name is empty")) {
+      return of(3, text);
+    }
     return message.equals("permission denied")
         ? new Problem(
             ErrorCode.DENIED,

@@ -140,6 +140,17 @@ public final class CertificateAuthority {
     write(folder, file, sign(name(file), keys, issuer, own, extensions, valid), keys.getPrivate());
   }
 
+  /// Makes a certificate that is signed with its own key, for servers and clients.
+  public static void selfSigned(Path certificate, Path key, List<String> hosts) throws IOException {
+    KeyPair keys = newKeys();
+    X500Name name = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.O, "raftctl").build();
+    var holder =
+        new GeneralNames(
+            hosts.stream().map(CertificateAuthority::host).toArray(GeneralName[]::new));
+    var names = Extension.create(Extension.subjectAlternativeName, !CRITICAL, holder);
+    write(certificate, key, sign(name, keys, name, keys, List.of(names), LIFE), keys.getPrivate());
+  }
+
   private static GeneralName uri(String uri) {
     return new GeneralName(GeneralName.uniformResourceIdentifier, uri);
   }
@@ -204,17 +215,22 @@ public final class CertificateAuthority {
     }
   }
 
-  /// Replaces no file before both are written and synced, so that a full disk leaves a pair as it
-  /// was, and a power failure leaves no empty file.
   private static void write(Path folder, String name, byte[] certificate, PrivateKey key)
       throws IOException {
-    Path newKey = temporary(folder.resolve(name + ".key"), "PRIVATE KEY", key.getEncoded());
+    write(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), certificate, key);
+  }
+
+  /// Replaces no file before both are written and synced, so that a full disk leaves a pair as it
+  /// was, and a power failure leaves no empty file.
+  private static void write(Path certificateFile, Path keyFile, byte[] certificate, PrivateKey key)
+      throws IOException {
+    Path newKey = temporary(keyFile, "PRIVATE KEY", key.getEncoded());
     try {
-      Path newCertificate = temporary(folder.resolve(name + ".crt"), "CERTIFICATE", certificate);
+      Path newCertificate = temporary(certificateFile, "CERTIFICATE", certificate);
       try {
         // Processes use the new files as soon as the certificate matches the key.
-        Files.move(newKey, folder.resolve(name + ".key"), StandardCopyOption.ATOMIC_MOVE);
-        Files.move(newCertificate, folder.resolve(name + ".crt"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(newKey, keyFile, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(newCertificate, certificateFile, StandardCopyOption.ATOMIC_MOVE);
       } finally {
         Files.deleteIfExists(newCertificate);
       }

@@ -187,7 +187,7 @@ public record CertifiedName(
 
   /// Whether the certificate names this host. In the certificate, `*` stands for the first part of
   /// a name.
-  private boolean namesHost(String host) {
+  boolean namesHost(String host) {
     String wanted = canonical(host);
     int dot = wanted.indexOf('.');
     return hosts.contains(wanted) || (dot > 0 && hosts.contains("*" + wanted.substring(dot)));

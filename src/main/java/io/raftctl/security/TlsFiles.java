@@ -9,4 +9,9 @@ import org.jspecify.annotations.Nullable;
 ///   client that shows none
 /// @param key the private key of the certificate; null without a certificate
 /// @param authorities the certificates of the trusted authorities
-public record TlsFiles(@Nullable Path certificate, @Nullable Path key, Path authorities) {}
+public record TlsFiles(
+    @Nullable Path certificate, @Nullable Path key, Path authorities, TrustRules rules) {
+  public TlsFiles(@Nullable Path certificate, @Nullable Path key, Path authorities) {
+    this(certificate, key, authorities, TrustRules.USUAL);
+  }
+}

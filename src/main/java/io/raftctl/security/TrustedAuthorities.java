@@ -42,12 +42,19 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     this.identity = identity;
   }
 
+  private TrustRules rules() {
+    return identity.files().rules();
+  }
+
   private interface Check {
     void run(X509ExtendedTrustManager manager) throws CertificateException;
   }
 
   private void checkServer(X509Certificate[] chain, String type, @Nullable String host, Check check)
       throws CertificateException {
+    if (rules().trustsAll()) {
+      return;
+    }
     try {
       if (host != null && host.contains("_") && CertifiedName.of(chain[0]).covers(host)) {
         // The JDK finds no name with an underscore in any certificate, so it checks only the rest.
@@ -119,6 +126,9 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   /// Requires a trusted authority, but ignores that a certificate or an authority has expired since
   /// the connection was opened.
   void requireAuthorityOfConnection(X509Certificate[] chain) throws CertificateException {
+    if (rules().trustsAll()) {
+      return;
+    }
     // All certificates were valid when the connection was opened, so they were also valid when the
     // last one of them began.
     Date begin =
@@ -185,6 +195,10 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   }
 
   private void checkClient(X509Certificate[] chain) throws CertificateException {
+    rules().checkClient(chain);
+    if (rules().trustsAll()) {
+      return;
+    }
     requireValidNow(chain[0]);
     requireAuthority(chain);
     if (!CertificateUse.CLIENT.isAllowedBy(chain[0])) {

@@ -67,9 +67,7 @@ record EtcdMetrics(
         settings::sizeBytesMax);
     for (String name : List.of("in_bytes", "in_use_in_bytes")) {
       table.gauge(
-          "etcd_mvcc_db_total_size_" + name,
-          "The size of keys and history",
-          () -> store.localKeys().bytes());
+          "etcd_mvcc_db_total_size_" + name, "The size of keys and history", store::shownBytes);
     }
     table.histogram(
         "etcd_disk_wal_fsync_duration_seconds",

@@ -58,7 +58,10 @@ final class NodePorts {
         new AccessControl(
             routes.services().identities(),
             new AccessControl.Port(
-                needsCredentials, !settings.etcd().isOfEtcdCommand(), this::isOfNode),
+                needsCredentials,
+                !settings.etcd().isOfEtcdCommand(),
+                settings.etcd().certificatesNameUsers(),
+                this::isOfNode),
             log);
   }
 
@@ -84,6 +87,9 @@ final class NodePorts {
       tls.ignoreUse();
     }
     String option = option("--listen", "--listen-peer-urls");
+    for (Address further : settings.etcd().members()) {
+      var _ = open(peers, further, option, access, tls);
+    }
     return open(peers, settings.listen(), option, access, tls);
   }
 
@@ -118,12 +124,7 @@ final class NodePorts {
       List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
       ClientPort port =
           ClientPort.bind(
-              address,
-              routes.forClients(allowed, peers != null && settings.etcd().isOfEtcdCommand()),
-              grpc,
-              connections,
-              io,
-              tls);
+              address, routes.forClients(allowed, peers != null), grpc, connections, io, tls);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -159,7 +160,9 @@ final class NodePorts {
 
   private AccessControl access(boolean isRequired) {
     return new AccessControl(
-        routes.services().identities(), AccessControl.Port.forClients(isRequired), log);
+        routes.services().identities(),
+        AccessControl.Port.forClients(isRequired, settings.etcd().certificatesNameUsers()),
+        log);
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain

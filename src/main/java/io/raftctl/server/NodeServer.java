@@ -256,10 +256,13 @@ public final class NodeServer implements AutoCloseable {
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
         new NodeServices(served, settings.etcd(), scheme, admin, knownMembers::introduced, io, log);
+    if (settings.etcd().isOfEtcdCommand()) {
+      layer.keepAttributesIn(settings.data(), log::warn);
+    }
     taken.push(layer::close);
     NodeMetrics metrics =
         new NodeMetrics(served, layer, settings.etcd(), certificates, budget, connections);
-    RouteTable routes = new RouteTable(served, layer, page, metrics);
+    RouteTable routes = new RouteTable(served, settings.etcd(), layer, page, metrics);
     NodePorts ports = new NodePorts(settings, routes, io, connections, log, taken::push);
     listening = ports.openForNodes(peers, knownMembers::refusedConnection);
     knownMembers.listening(listening);
@@ -290,6 +293,7 @@ public final class NodeServer implements AutoCloseable {
             knownMembers,
             new MovedHost(served, admin, knownMembers, listening, log::warn),
             settings.join(),
+            settings.etcd().isOfEtcdCommand(),
             () -> incarnation,
             admin,
             log::warn,
@@ -408,6 +412,10 @@ public final class NodeServer implements AutoCloseable {
     return attributes;
   }
 
+  public boolean hasPeers() {
+    return knownMembers.members().size() > 1;
+  }
+
   /// The token with which this node sends requests to others; null while Auth is off.
   public @Nullable String nodeToken() {
     return gate.access().users().nodeToken();
@@ -445,7 +453,7 @@ public final class NodeServer implements AutoCloseable {
   /// an election. The leader stops even if no node takes over in time, or if its disk fails
   /// meanwhile. A node that has halted answers no more requests until it is closed.
   private void handOver() {
-    if (!gate.status().leads() || knownMembers.members().size() == 1) {
+    if (!gate.status().leads() || !hasPeers()) {
       return;
     }
     CompletableFuture<Answer> over = new CompletableFuture<>();

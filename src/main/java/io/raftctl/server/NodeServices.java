@@ -43,16 +43,20 @@ import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The service layer of a node, with its real threads and its connections to other nodes, and the
 /// methods of gRPC that call it.
 public final class NodeServices implements AutoCloseable {
+  private final Background background;
+  private final KnownAttributes attributes;
   private final PeerChannels channels;
   private final CommandService commands;
   private final AdminService admin;
@@ -79,11 +83,12 @@ public final class NodeServices implements AutoCloseable {
     this.reports = new RequestReports(log);
     Node node = served.node();
     KeyValueStore keys = served.store();
-    Background background = new VirtualThreads(node, io);
+    this.background = new VirtualThreads(node, io);
     Admission admission =
         new Admission(
             node, served.members(), keys, settings.operationsMax(), settings.requestBytesMax());
     LongSupplier random = () -> ThreadLocalRandom.current().nextLong();
+    this.attributes = new KnownAttributes(served, peers, scheme);
     this.channels = new PeerChannels(io);
     this.commands = new CommandService(node, served.members(), admission, served.program(), random);
     this.admin = new AdminService(served, peers);
@@ -91,6 +96,7 @@ public final class NodeServices implements AutoCloseable {
     this.tokens = new TokenService(served, commands, admin);
     tokens.start(background, System::currentTimeMillis);
     this.identities = new Identities(node, settings.loginLifetime(), System::currentTimeMillis);
+    identities.start(background);
     this.requirement = new LeaderRequirement(node, background);
     ownMethods.addAll(new CommandMethods(commands, io).all());
     ownMethods.addAll(new AdminMethods(served, members).all());
@@ -101,7 +107,6 @@ public final class NodeServices implements AutoCloseable {
     LeaderForwarder leader = new LeaderForwarder(node, served.members(), admission, background);
     EtcdLink link = new EtcdLink(served, channels, io);
     EtcdIds ids = new EtcdIds(served);
-    KnownAttributes attributes = new KnownAttributes(served, peers, scheme);
     this.store = new StoreService(node, keys, admission, commands, leader, link, background);
     store.start(settings.retention(), settings.progressInterval());
     store.startUpkeep(
@@ -120,6 +125,11 @@ public final class NodeServices implements AutoCloseable {
             .all());
     etcdMethods.addAll(
         new MaintenanceMethods(served, store, admin, ids, settings.sizeBytesMax()).all());
+  }
+
+  /// Remembers the names and client URLs of the members in a data directory.
+  void keepAttributesIn(Path directory, Consumer<String> log) {
+    attributes.keepIn(directory, background, log);
   }
 
   /// The services of gRPC for one port.
@@ -149,6 +159,10 @@ public final class NodeServices implements AutoCloseable {
 
   public RequestReports reports() {
     return reports;
+  }
+
+  public LeaderRequirement requirement() {
+    return requirement;
   }
 
   public Identities identities() {

@@ -37,14 +37,20 @@ final class Registration implements AutoCloseable {
   private final KnownMembers knownMembers;
   private final MovedHost host;
   private final List<Address> seeds;
+  private final boolean keepsUpdates;
   private final LongSupplier incarnation;
   private final PeerAdmin peers;
   private final Consumer<String> expelled;
   private final RateLimitedLog limitedLog;
   private final CountDownLatch closed = new CountDownLatch(1);
 
+  /// Whether the current log has had the address of this node since its start.
+  private boolean wasRecorded;
+
   /// @param knownMembers the addresses of the cluster's nodes, this one included
   /// @param seeds members of the cluster to join; empty if the settings name none
+  /// @param keepsUpdates whether another address that an operator enters while this node runs stays
+  ///   in the log, as after `etcdctl member update`
   /// @param incarnation the incarnation of the data directory
   /// @param expelled receives the reason if the cluster does not accept this node. If this node's
   ///   settings are wrong, the reason ends with a hint, after a semicolon
@@ -53,6 +59,7 @@ final class Registration implements AutoCloseable {
       KnownMembers knownMembers,
       MovedHost host,
       List<Address> seeds,
+      boolean keepsUpdates,
       LongSupplier incarnation,
       PeerAdmin peers,
       Consumer<String> log,
@@ -61,6 +68,7 @@ final class Registration implements AutoCloseable {
     this.knownMembers = knownMembers;
     this.host = host;
     this.seeds = seeds;
+    this.keepsUpdates = keepsUpdates;
     this.incarnation = incarnation;
     this.peers = peers;
     this.expelled = expelled;
@@ -75,6 +83,7 @@ final class Registration implements AutoCloseable {
     try {
       int leaderless = 0;
       while (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+        boolean isCurrent = served.node().hasCaughtUp();
         NodeStatus status = served.node().status();
         if (status.removed().contains(served.id())) {
           expelled.accept(MembershipChange.refusalOfRemoved(served.id()));
@@ -85,7 +94,9 @@ final class Registration implements AutoCloseable {
           host.look();
         }
         followLog(status);
-        if (!known(status, leaderless)) {
+        if (known(status, leaderless)) {
+          wasRecorded |= isCurrent && status.members().contains(served.id());
+        } else if (!keepsUpdates || !wasRecorded) {
           ask(status);
         }
       }

@@ -38,11 +38,17 @@ import io.raftctl.service.store.StoreService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// All routes of a node, by port, each with the role that it needs (docs/use/http.md).
-record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeMetrics metrics) {
+record RouteTable(
+    ServedNode served,
+    EtcdSettings settings,
+    NodeServices services,
+    LivePage page,
+    NodeMetrics metrics) {
   /// The routes of the client port that the page uses.
   private static final List<String> OF_THE_PAGE =
       List.of("/v1/events", "/v1/cluster", "/v1/submit", "/v1/block", "/v1/unblock");
@@ -50,19 +56,24 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
   /// The routes with which a new member of `raftctl etcd` finds its id.
   private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
 
-  /// @param servesNewMembers whether it is the port for the members of `raftctl etcd`
-  Routes forClients(AccessControl access, boolean servesNewMembers) {
+  /// @param servesMembers whether other nodes use the port too
+  Routes forClients(AccessControl access, boolean servesMembers) {
     List<Route> table = new ArrayList<>(own());
-    table.replaceAll(
-        route ->
-            servesNewMembers && FOR_NEW_MEMBERS.contains(route.pattern())
-                ? route.with(WITHOUT_USER)
-                : route);
     table.addAll(monitoring());
+    if (settings.isOfEtcdCommand()) {
+      table.replaceAll(
+          route ->
+              route.role() == METRICS
+                      || (servesMembers && FOR_NEW_MEMBERS.contains(route.pattern()))
+                  ? route.with(WITHOUT_USER)
+                  : route);
+    }
     StoreService store = services.store();
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
-      JsonGateway gateway = new JsonGateway(services.etcdMethods(), access, services.reports());
+      JsonGateway gateway =
+          new JsonGateway(
+              services.etcdMethods(), access, services.requirement(), services.reports());
       String version =
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
               .formatted(EtcdSettings.VERSION, EtcdSettings.CLUSTER_VERSION);
@@ -79,7 +90,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
                   .with(WITHOUT_USER)));
     }
     table.add(unknown());
-    return new Router(table, access, served::hosts, services.reports());
+    return router(table, access);
   }
 
   private List<Route> own() {
@@ -96,7 +107,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
         blocking("GET /v1/log", READ, admin::log)
             .takes("from", "waitMillis")
             .with(SHOWS_ALL_KEYS, WAITS),
-        Route.of("GET /v1/events", READ, (request, _) -> completedFuture(page.events(request)))
+        Route.of("GET /v1/events", READ, this::events)
             .takes("after", "follow", "node", "record")
             .with(SHOWS_ALL_KEYS),
         quick("GET /v1/members", READ, () -> ok(services.members().list().json())),
@@ -109,6 +120,15 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
         blocking("POST /v1/block", BREAK, (request, it) -> admin.changeLinks(request, it, true)),
         blocking(
             "POST /v1/unblock", BREAK, (request, it) -> admin.changeLinks(request, it, false)));
+  }
+
+  /// Events show the end of the log. The page of a cluster without users also shows a node that has
+  /// had no leader since its start.
+  private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
+    if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
+      services.admin().requireKnownUsers(caller);
+    }
+    return completedFuture(page.events(request));
   }
 
   /// Tools look for the metrics and the health of an etcd on the ports for clients.
@@ -132,7 +152,7 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
     List<Route> table = new ArrayList<>(monitoring());
     table.replaceAll(route -> route.with(WITHOUT_USER));
     table.add(unknown("/metrics, /health, /livez and /readyz"));
-    return new Router(table, access, served::hosts, services.reports());
+    return router(table, access);
   }
 
   /// The page that shows the cluster, the routes that it uses, and the routes for tools.
@@ -164,7 +184,12 @@ record RouteTable(ServedNode served, NodeServices services, LivePage page, NodeM
             unknown(
                 "/, /block, /unblock, /disk, /clock, /test, /status, /metrics, /livez, /readyz, "
                     + String.join(", ", OF_THE_PAGE))));
-    return new Router(table, access, served::hosts, services.reports());
+    return router(table, access);
+  }
+
+  private Routes router(List<Route> table, AccessControl access) {
+    int commandBytesMax = services.commands().admission().commandBytesMax();
+    return new Router(table, access, served::hosts, services.reports(), commandBytesMax);
   }
 
   /// A route for which GET and POST have the same effect, so that `curl http://HOST:9090/block`

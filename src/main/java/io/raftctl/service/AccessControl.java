@@ -4,6 +4,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.access.UserTable;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If a request has a token, only the token decides its permissions, even if the client also has a
 /// certificate. An unknown token from a cookie is ignored if its client has a certificate or needs
-/// none. With Auth on, a client without a token is the user that its certificate names.
+/// none. With Auth on, a client without a token is the user that its certificate names, if the port
+/// allows that.
 ///
 /// @param log receives a line for each act of an operator with an identity
 public record AccessControl(Identities identities, Port port, Consumer<String> log) {
@@ -22,48 +24,78 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
   ///
   /// @param needsCredentials whether each client needs a certificate or a token
   /// @param takesPasswords whether a login is enough for that
+  /// @param namesUsers whether the common name of a certificate counts as a user
   /// @param isOfNode whether a certificate stands for a node here, and not for a user
   public record Port(
-      boolean needsCredentials, boolean takesPasswords, Predicate<CertifiedName> isOfNode) {
+      boolean needsCredentials,
+      boolean takesPasswords,
+      boolean namesUsers,
+      Predicate<CertifiedName> isOfNode) {
     /// A port for clients only. As in etcd, a password does not replace a certificate.
-    public static Port forClients(boolean needsCertificate) {
-      return new Port(needsCertificate, false, _ -> false);
+    public static Port forClients(boolean needsCertificate, boolean namesUsers) {
+      return new Port(needsCertificate, false, namesUsers, _ -> false);
     }
   }
 
-  /// @return the client, whose permissions include the needed role. Its check fails as soon as the
-  ///   permissions change, because the keys of its request were compared with the old ones
+  /// @return the client, whose permissions include the needed role
   /// @throws RequestException if the client may not send this request
   public Caller admit(Credentials client, ClientRole needed, Entrance entrance) {
     Permissions granted = check(client, needed);
-    return new Caller(
-        entrance,
-        granted,
-        () -> {
-          if (!permissions(client, false).equals(granted)) {
-            throw Refusal.OLD_PERMISSIONS.exception();
-          }
-        });
+    return new Caller(entrance, granted, proof(client, needed, granted));
+  }
+
+  /// Admits a stream of watches or renewals. As in etcd, it opens even without a valid user, and
+  /// each of its requests is checked.
+  public Caller admitStream(Credentials client, ClientRole needed, Entrance entrance) {
+    try {
+      return admit(client, needed, entrance);
+    } catch (RequestException refusal) {
+      if (refusal.refusal() == null) {
+        throw refusal;
+      }
+      return new Caller(entrance, Permissions.NONE, proof(client, needed, Permissions.NONE));
+    }
   }
 
   public Permissions check(Credentials client, ClientRole needed) {
-    Permissions permissions = permissions(client, true);
-    requireRole(permissions, needed);
-    return permissions;
+    return proof(client, needed, Permissions.NONE).permissions(Proof.Use.NEW);
+  }
+
+  /// @param admitted the permissions at the arrival of the request
+  private Proof proof(Credentials client, ClientRole needed, Permissions admitted) {
+    return use -> {
+      Permissions now =
+          use == Proof.Use.RENEWAL
+              ? forRenewal(client, admitted)
+              : permissions(client, use == Proof.Use.NEW ? null : admitted);
+      requireRole(now, needed);
+      return now;
+    };
+  }
+
+  private Permissions forRenewal(Credentials client, Permissions admitted) {
+    try {
+      return permissions(client, admitted);
+    } catch (RequestException refusal) {
+      if (refusal.refusal() != Refusal.USER_EMPTY && refusal.refusal() != Refusal.INVALID_LOGIN) {
+        throw refusal;
+      }
+      return withoutAuth(client);
+    }
   }
 
   /// Admits a request that needs no user even with Auth on, such as a login or a probe.
   public Caller admitWithoutUser(Credentials client, Entrance entrance) {
-    Runnable check =
-        () -> {
+    Proof proof =
+        _ -> {
           if (client.hasAccessToken()) {
-            var _ = permissions(client, false);
+            var _ = permissions(client, Permissions.NONE);
           } else if (!port.takesPasswords || !identities.users().isEnabled()) {
             requireCertificate(client);
           }
+          return Permissions.NONE;
         };
-    check.run();
-    return new Caller(entrance, Permissions.NONE, check);
+    return new Caller(entrance, proof.permissions(Proof.Use.NEW), proof);
   }
 
   /// @throws RequestException if the port needs credentials, and the client has no certificate
@@ -125,8 +157,8 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
         && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));
   }
 
-  /// @param isNew whether the request has just arrived
-  private Permissions permissions(Credentials client, boolean isNew) {
+  /// @param admitted the permissions at the arrival of a running request; null for a new one
+  private Permissions permissions(Credentials client, @Nullable Permissions admitted) {
     boolean hasAuth = identities.users().isEnabled();
     String token = client.token();
     if (token != null && client.hasAccessToken()) {
@@ -139,29 +171,36 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
         token = null;
       }
     }
-    CertifiedName certificate = client.certificate();
-    if (!hasAuth || token == null || !port.takesPasswords) {
+    if (!hasAuth) {
+      return withoutAuth(client);
+    }
+    if (token == null || !port.takesPasswords) {
       requireCertificate(client);
     }
-    if (!hasAuth) {
-      return certificate != null && port.needsCredentials
-          ? Identities.ofCertificate(certificate)
-          : Permissions.ALL;
-    }
-    Permissions own = withAuth(certificate, token, isNew);
+    Permissions own = withAuth(client.certificate(), token, admitted);
     String user = client.onBehalfOf();
     return user != null && own.equals(Permissions.NODE) ? identities.ofUser(user) : own;
   }
 
+  private Permissions withoutAuth(Credentials client) {
+    requireCertificate(client);
+    CertifiedName certificate = client.certificate();
+    return certificate != null && port.needsCredentials
+        ? Identities.ofCertificate(certificate)
+        : Permissions.ALL;
+  }
+
   private Permissions withAuth(
-      @Nullable CertifiedName certificate, @Nullable String login, boolean isNew) {
+      @Nullable CertifiedName certificate, @Nullable String login, @Nullable Permissions admitted) {
     if (certificate != null && port.isOfNode.test(certificate)) {
       return Permissions.NODE;
     }
     if (login != null) {
-      return identities.ofLogin(login, isNew);
+      return admitted != null && admitted.isUser()
+          ? identities.ofUser(Objects.requireNonNull(admitted.user()))
+          : identities.ofLogin(login, admitted == null);
     }
-    if (certificate == null) {
+    if (certificate == null || !port.namesUsers) {
       throw Refusal.withoutUser();
     }
     return identities

@@ -74,9 +74,14 @@ public record Admission(
     if (caller.entrance() != Entrance.RAFTCTL && command.length > requestBytesMax) {
       throw Refusal.REQUEST_TOO_LARGE.exception();
     }
-    if (command.length > CommandSize.BYTES_MAX) {
-      throw new RequestException(Problem.tooLarge());
+    if (command.length > commandBytesMax()) {
+      throw new RequestException(Problem.tooLarge(commandBytesMax()));
     }
+  }
+
+  /// The largest command of any entrance.
+  public int commandBytesMax() {
+    return Math.max(requestBytesMax, CommandSize.DEFAULT_BYTES_MAX);
   }
 
   private static void checkKeys(Caller caller, Request request) {

@@ -3,13 +3,16 @@ package io.raftctl.service;
 import io.raftctl.api.RequestId;
 import io.raftctl.service.budget.RequestMemory;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The client of a request, with the choices that every entrance lets it make.
 ///
 /// @param permissions the permissions at the arrival of the request
-/// @param check throws a [RequestException] if the client has other ones now
+/// @param proof gives the permissions at a later time
 /// @param denials logs a denial that does not end the call with its own code
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
@@ -17,46 +20,87 @@ import org.jspecify.annotations.Nullable;
 public record Caller(
     Entrance entrance,
     Permissions permissions,
-    Runnable check,
+    Proof proof,
     Consumer<RequestException> denials,
     @Nullable RequestId writeId,
     Duration timeout,
     RequestMemory memory) {
   /// The node itself.
-  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.NODE, () -> {});
+  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.NODE);
 
-  public Caller(Entrance entrance, Permissions permissions, Runnable check) {
-    this(entrance, permissions, check, _ -> {}, null, entrance.timeout(), RequestMemory.UNLIMITED);
+  /// A caller whose permissions never change.
+  public Caller(Entrance entrance, Permissions permissions) {
+    this(entrance, permissions, _ -> permissions);
+  }
+
+  Caller(Entrance entrance, Permissions permissions, Proof proof) {
+    this(entrance, permissions, proof, _ -> {}, null, entrance.timeout(), RequestMemory.UNLIMITED);
   }
 
   public Caller withDenials(Consumer<RequestException> log) {
-    return new Caller(entrance, permissions, check, log, writeId, timeout, memory);
+    return new Caller(entrance, permissions, proof, log, writeId, timeout, memory);
   }
 
   public Caller withMemory(RequestMemory limited) {
-    return new Caller(entrance, permissions, check, denials, writeId, timeout, limited);
+    return new Caller(entrance, permissions, proof, denials, writeId, timeout, limited);
   }
 
-  /// Long requests call this while they run, because a token may be revoked meanwhile.
+  /// A request calls this before it takes effect or shows keys, because its keys were compared with
+  /// the permissions at its arrival.
+  ///
+  /// @throws RequestException if the client has other permissions now
+  public void checkAgain() {
+    if (!proof.permissions(Proof.Use.RUNNING).equals(permissions)) {
+      throw Refusal.OLD_PERMISSIONS.exception();
+    }
+  }
+
+  /// This caller with its current permissions, for the next step of a stream or a long request.
   ///
   /// @throws RequestException if the client may no longer send the request
-  public void checkAgain() {
-    check.run();
+  public Caller current() {
+    return with(entrance, proof.permissions(Proof.Use.RUNNING), proof);
+  }
+
+  /// This caller as the client of a stream that renews leases.
+  public Caller renewing() {
+    return with(entrance, permissions, _ -> proof.permissions(Proof.Use.RENEWAL));
+  }
+
+  /// Runs the next step of a stream or a long request with the [#current] permissions. The step is
+  /// repeated if it was refused because they changed meanwhile.
+  public <A> CompletableFuture<A> step(Function<Caller, CompletableFuture<A>> step) {
+    try {
+      return step.apply(current())
+          .exceptionallyCompose(
+              failure ->
+                  RequestException.unwrap(failure) instanceof RequestException problem
+                          && problem.refusal() == Refusal.OLD_PERMISSIONS
+                      ? step(step)
+                      : CompletableFuture.failedFuture(failure));
+    } catch (RequestException refusal) {
+      return CompletableFuture.failedFuture(refusal);
+    }
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(entrance, permissions, check, denials, id, timeout, memory);
+    return new Caller(entrance, permissions, proof, denials, id, timeout, memory);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(entrance, permissions, check, denials, writeId, limit, memory);
+    return new Caller(entrance, permissions, proof, denials, writeId, limit, memory);
   }
 
   /// This caller as a node that passes on the request of another client.
   ///
   /// @param prefix the prefix of that client's keys. A caller with limited keys keeps its own
   public Caller passingOn(String prefix) {
-    Permissions limited = permissions.hasAllKeys() ? permissions.within(prefix) : permissions;
-    return new Caller(Entrance.PASSED_ON, limited, check, denials, writeId, timeout, memory);
+    UnaryOperator<Permissions> limit = all -> all.hasAllKeys() ? all.within(prefix) : all;
+    return with(
+        Entrance.PASSED_ON, limit.apply(permissions), use -> limit.apply(proof.permissions(use)));
+  }
+
+  private Caller with(Entrance way, Permissions granted, Proof later) {
+    return new Caller(way, granted, later, denials, writeId, timeout, memory);
   }
 }

@@ -7,7 +7,7 @@ import java.time.Duration;
 ///
 /// | entrance | a node that does not lead | a learner | a transaction or write over etcd's limits |
 /// |---|---|---|---|
-/// | [#RAFTCTL] | names the leader | answers | is taken up to [io.raftctl.api.CommandSize] |
+/// | [#RAFTCTL] | names the leader | answers | is taken up to [Admission#commandBytesMax] |
 /// | [#HTTP] | passes the request on | answers | is refused |
 /// | [#ETCD] | passes the request on | refuses, except stale reads | is refused |
 /// | [#PASSED_ON] | names the leader | answers | is refused |

@@ -6,10 +6,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessToken;
-import io.raftctl.statemachine.access.KeyGrant;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySet;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -22,21 +19,44 @@ import java.util.function.LongSupplier;
 /// Finds the [Permissions] of a certificate, an access token or a user, as this node knows them
 /// now. Any thread may call. The methods throw a [RequestException] if the identity is not valid.
 public final class Identities {
+  private static final Duration PREPARATION_INTERVAL = Duration.ofMillis(200);
+
   private final Node node;
   private final LongSupplier clockMillis;
   private final Logins logins;
+  private final RoleKeys roleKeys = new RoleKeys();
 
   /// The permissions of the users at one revision of their table.
   private record Known(long revision, Map<String, Permissions> byUser) {}
 
   private volatile Known known = new Known(0, Map.of());
 
-  /// @param loginLifetime as in [Logins]
   /// @param clockMillis the time since 1970
-  public Identities(Node node, Duration loginLifetime, LongSupplier clockMillis) {
+  public Identities(Node node, Logins.Lifetime loginLifetime, LongSupplier clockMillis) {
     this.node = node;
     this.clockMillis = clockMillis;
     this.logins = new Logins(loginLifetime, clockMillis);
+  }
+
+  /// Computes the keys of changed roles from now on, before a request needs them. Otherwise the
+  /// thread that serves the sockets would compute thousands of permissions at once.
+  public void start(Background background) {
+    prepare(background, 0);
+  }
+
+  private void prepare(Background background, long preparedRevision) {
+    UserTable table = users();
+    Runnable next = () -> prepare(background, table.revision());
+    if (table.revision() == preparedRevision) {
+      background.brieflyAfter(PREPARATION_INTERVAL, next);
+    } else {
+      background.after(
+          Duration.ZERO,
+          () -> {
+            roleKeys.prepare(table);
+            background.brieflyAfter(PREPARATION_INTERVAL, next);
+          });
+    }
   }
 
   public Logins logins() {
@@ -97,7 +117,12 @@ public final class Identities {
     if (Logins.areEqual(users.nodeToken(), token)) {
       return Permissions.NODE;
     }
-    throw knowsAll ? Refusal.INVALID_LOGIN.exception() : RequestException.notCaughtUp();
+    if (knowsAll) {
+      throw Refusal.INVALID_LOGIN.exception();
+    }
+    // Clients of etcd repeat a write only after they were told to log in again.
+    RequestException late = RequestException.notCaughtUp();
+    throw Refusal.INVALID_LOGIN.explainedAs(late.code(), late.message(), late.hint());
   }
 
   Permissions ofUser(String name) {
@@ -120,30 +145,18 @@ public final class Identities {
     return now.byUser.computeIfAbsent(name, _ -> permissions(name, user.roles(), table));
   }
 
-  private static Permissions permissions(String name, List<String> roles, UserTable table) {
+  private Permissions permissions(String name, List<String> roles, UserTable table) {
     String holder = "user " + RequestException.oneLine(name);
     if (roles.contains(UserTable.ROOT)) {
       return Permissions.ofAllKeys(holder, Permissions.ALL.roles(), name);
     }
-    List<KeyGrant> grants =
-        roles.stream()
-            .flatMap(role -> table.roles().getOrDefault(role, List.of()).stream())
-            .toList();
+    List<RoleKeys.Keys> keys = roles.stream().map(role -> roleKeys.of(role, table)).toList();
     return new Permissions(
         holder,
         EnumSet.of(ClientRole.READ, ClientRole.WRITE),
-        keysAllowing(KeyGrant.Kind.READ, grants),
-        keysAllowing(KeyGrant.Kind.WRITE, grants),
+        KeySet.union(keys.stream().map(RoleKeys.Keys::readable).toList()),
+        KeySet.union(keys.stream().map(RoleKeys.Keys::writable).toList()),
         "",
         name);
-  }
-
-  private static KeySet keysAllowing(KeyGrant.Kind use, List<KeyGrant> grants) {
-    return KeySet.of(
-        grants.stream()
-            .filter(grant -> grant.kind() == use || grant.kind() == KeyGrant.Kind.READ_WRITE)
-            .map(
-                grant -> new KeyRange(Bytes.wrap(grant.startBytes()), Bytes.wrap(grant.endBytes())))
-            .toList());
   }
 }

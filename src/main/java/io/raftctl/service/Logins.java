@@ -28,15 +28,22 @@ public final class Logins {
               + "(?<claim>(?<name>[0-9a-f]{2,2048})\\.(?<time>[0-9]{1,18})\\.(?<password>.{8}))"
               + "\\.(?<signature>.{64})");
 
-  private final long lifetimeMillis;
+  /// The time after which a token expires.
+  ///
+  /// @param beginsAtEachUse true as for the simple tokens of etcd: a token expires at a node that
+  ///   has not seen it for this time. False as for its JSON Web Tokens
+  public record Lifetime(Duration time, boolean beginsAtEachUse) {
+    public static final Lifetime DEFAULT = new Lifetime(Duration.ofMinutes(5), true);
+  }
+
+  private final Lifetime lifetime;
   private final LongSupplier clockMillis;
 
   /// The time at which this node has last seen each signature. Guarded by this object.
   private final LinkedHashMap<String, Long> usedMillis = new LinkedHashMap<>();
 
-  /// @param lifetime as in etcd, a token expires at a node that has not seen it for this time
-  public Logins(Duration lifetime, LongSupplier clockMillis) {
-    this.lifetimeMillis = lifetime.toMillis();
+  public Logins(Lifetime lifetime, LongSupplier clockMillis) {
+    this.lifetime = lifetime;
     this.clockMillis = clockMillis;
   }
 
@@ -65,11 +72,12 @@ public final class Logins {
     }
     String name = new String(HexFormat.of().parseHex(parts.group("name")), UTF_8);
     UserTable.User user = users.users().get(name);
-    if (user == null || !isNew) {
-      return user == null ? null : name;
+    if (!isNew) {
+      return name;
     }
     boolean isCurrent =
-        checksum(user.hash()).equals(parts.group("password"))
+        user != null
+            && checksum(user.hash()).equals(parts.group("password"))
             && use(parts.group("signature"), Long.parseLong(parts.group("time")));
     return isCurrent ? name : null;
   }
@@ -82,7 +90,8 @@ public final class Logins {
   /// @return whether the token has not expired
   private synchronized boolean use(String signature, long issuedMillis) {
     long now = clockMillis.getAsLong();
-    if (now - Math.max(issuedMillis, usedMillis.getOrDefault(signature, 0L)) > lifetimeMillis) {
+    long usedAt = lifetime.beginsAtEachUse ? usedMillis.getOrDefault(signature, 0L) : 0;
+    if (now - Math.max(issuedMillis, usedAt) > lifetime.time.toMillis()) {
       return false;
     }
     usedMillis.putLast(signature, now);

@@ -46,8 +46,11 @@ public record Permissions(
 
   /// The same roles, for the keys that begin with a prefix.
   Permissions within(String start) {
+    if (start.isEmpty()) {
+      return this;
+    }
     KeySet keys = KeySet.of(List.of(KeyRange.prefix(Bytes.of(start))));
-    return start.isEmpty() ? this : new Permissions(holder, roles, keys, keys, start, user);
+    return new Permissions(holder, roles, keys, keys, start, user);
   }
 
   /// The same keys, with only those roles that the others allow too.
@@ -69,6 +72,11 @@ public record Permissions(
 
   boolean isUser() {
     return user != null && !user.isEmpty();
+  }
+
+  /// Whether the client has these permissions only because Auth is off.
+  public boolean needAuthOff() {
+    return user != null && user.isEmpty();
   }
 
   boolean hasAllKeys() {

@@ -191,7 +191,7 @@ final class SimulatedFeed {
         }
         perform(step, connection, List.of());
       }
-      case WatchReply.Refused _, WatchReply.Cancelled _ ->
+      case WatchReply.Refused _, WatchReply.Cancelled _, WatchReply.Revoked _ ->
           throw new Violation("watch: the node answered " + reply);
     }
   }

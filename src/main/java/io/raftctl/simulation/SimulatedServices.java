@@ -14,6 +14,7 @@ import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.Identities;
 import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.Logins;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
@@ -70,14 +71,15 @@ final class SimulatedServices implements Background {
     Node served = run.served;
     Map<NodeId, Address> members = run.memberAddresses();
     Admission admission =
-        new Admission(served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.BYTES_MAX);
+        new Admission(
+            served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
     LeaderForwarder leader = new LeaderForwarder(served, members, admission, this);
     LeaderLink link = new SimulatedLeaderLink(node, run);
-    Identities identities = new Identities(served, Duration.ZERO, () -> 0);
+    Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0);
     access =
         new AccessControl(
             identities,
-            new AccessControl.Port(true, false, name -> !name.nodes().isEmpty()),
+            new AccessControl.Port(true, false, true, name -> !name.nodes().isEmpty()),
             _ -> {});
     budgetUse = new BudgetUse(node.id(), budget);
     commands = new CommandService(served, members, admission, null, node.world()::nextSession);
@@ -117,7 +119,7 @@ final class SimulatedServices implements Background {
 
   /// A client with all permissions.
   static Caller caller(Entrance entrance, Duration timeout) {
-    return new Caller(entrance, Permissions.NODE, () -> {}).withTimeout(timeout);
+    return new Caller(entrance, Permissions.NODE).withTimeout(timeout);
   }
 
   CommandService commands() {

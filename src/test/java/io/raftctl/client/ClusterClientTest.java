@@ -85,7 +85,8 @@ class ClusterClientTest {
       ClusterClient client = client(Duration.ofSeconds(1), leader.endpoint());
       String command = "put k " + "ä".repeat(CommandSize.BYTES_MAX / 2);
       assertThat(client.submit(command))
-          .isEqualTo(new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge()));
+          .isEqualTo(
+              new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX)));
       assertThat(leader.count(SUBMIT)).isZero();
     }
   }

@@ -12,9 +12,9 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EndToEnd
 class CrashEndToEndTest {
   private static final int NODES = 5;
-  private static final int KILLS = LongRuns.count(2, 4);
+  private static final int KILLS = Depth.count(2, 4);
   private static final Duration WAIT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;

@@ -9,8 +9,8 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
-import io.raftctl.testing.LongRuns;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @EndToEnd
 class ExactlyOnceEndToEndTest {
-  private static final int KILLS = LongRuns.count(2, 3);
+  private static final int KILLS = Depth.count(2, 3);
   private static final int STREAM_REQUESTS = 32;
   private static final Duration WAIT = Duration.ofSeconds(30);
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.Endpoints;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
@@ -179,7 +179,7 @@ class MembershipEndToEndTest {
     for (int write = 0; write < 20; write++) {
       assertOk("put", "k" + write, "v");
     }
-    for (int killed = LongRuns.count(2, 0); killed < 4; killed++) {
+    for (int killed = Depth.count(2, 0); killed < 4; killed++) {
       start(4, "--join=" + address(1));
       int stage = killed;
       Await.until(

@@ -58,7 +58,7 @@ class UpgradeEndToEndTest {
   private LocalCluster cluster;
 
   private void start(ReleasedJar release) throws Exception {
-    released = release.build();
+    released = release.jar();
     certificates = folder.resolve("certs");
     CertificateAuthority.create(certificates)
         .issue("node", new CertifiedName(ALL, List.of(), HOSTS, Set.of()), Duration.ofDays(1));
@@ -138,9 +138,16 @@ class UpgradeEndToEndTest {
       }
     }
 
-    // The cluster writes new formats now.
+    // The cluster writes the newest formats now.
     assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
+    if (release == ReleasedJar.RELEASE_0_3) {
+      assertThat(startsWithOldRelease(last)).as("the formats are still those of 0.3.0").isTrue();
+      assertThat(
+              cluster.await(seen -> seen.converged(cluster.ids()), WAIT).converged(cluster.ids()))
+          .isTrue();
+      return;
+    }
     Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
     assertThat(Files.readString(last.log())).contains("upgrade this node");
   }

@@ -3,7 +3,7 @@ package io.raftctl.cluster;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Depth;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +21,7 @@ final class WritingClients implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Executor AFTER_A_PAUSE =
-      CompletableFuture.delayedExecutor(LongRuns.count(10, 0), TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(Depth.count(10, 0), TimeUnit.MILLISECONDS);
 
   private final StreamClient client;
   private final String name = Long.toHexString(System.nanoTime());

@@ -354,6 +354,24 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    void jarThatIsOlderThanItsSourcesIsReported() throws Exception {
+      first().run().assertExit(0);
+      Path hash = Files.writeString(Path.of(launcher + ".jar.sha256"), "0");
+      Path pom = Files.writeString(launcher.getParent().resolveSibling("pom.xml"), "");
+      Files.setLastModifiedTime(pom, FileTime.from(Instant.EPOCH));
+      assertPrintsVersion(first().run());
+
+      Files.setLastModifiedTime(
+          pom, FileTime.from(Files.getLastModifiedTime(hash).toInstant().plusSeconds(1)));
+      ProcessRun stale = first().run();
+
+      stale.assertExit(0);
+      assertThat(stale.err())
+          .startsWith("raftctl: the jar is older than pom.xml; to rebuild")
+          .hasLineCount(1);
+    }
+
+    @Test
     void firstRunBuildsTheJar() throws Exception {
       ProcessRun run = first().run();
       assertThat(run.err()).isEqualTo("raftctl: building raftctl, once …\n");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.raftctl.entrances.Table.Cell;
 import io.raftctl.entrances.Table.Entry;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ReleasedJar;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// A failure lists all rows that differ. If all nodes run one release, it also writes the table
 /// with their answers to `target/entrances.txt`: copy that file to accept a deliberate change.
-/// `-Draftctl.topics=REGEX` runs only the topics with a matching title.
+/// `-Draftctl.topics=REGEX` runs only the topics with a matching title. Clusters with a released
+/// node get every fifth request, and all of them at full [Depth].
 @EndToEnd
 @Timeout(900)
 class EntrancesEndToEndTest {
@@ -63,32 +65,34 @@ class EntrancesEndToEndTest {
   @Test
   @LongRun
   void releasedNodesAnswerAsTheTableSays() throws Exception {
-    Path released = ReleasedJar.RELEASE_0_2.build();
+    Path released = ReleasedJar.RELEASE_0_2.jar();
     check(released, released);
   }
 
   @Test
   @LongRun
   void followersOfAReleasedLeaderAnswerAsTheTableSays() throws Exception {
-    check(ReleasedJar.RELEASE_0_2.build(), CURRENT);
+    check(ReleasedJar.RELEASE_0_2.jar(), CURRENT);
   }
 
   @Test
   @LongRun
   void releasedFollowersAnswerAsTheTableSays() throws Exception {
-    check(CURRENT, ReleasedJar.RELEASE_0_2.build());
+    check(CURRENT, ReleasedJar.RELEASE_0_2.jar());
   }
 
   private void check(Path leaderJar, Path followerJar) throws Exception {
     List<Entry> entries =
         table.entries().stream().filter(it -> topics.matcher(it.topic().title()).find()).toList();
+    boolean isReleased = !leaderJar.equals(CURRENT) || !followerJar.equals(CURRENT);
+    int step = isReleased ? Depth.count(5, 1) : 1;
     assertThat(entries).isNotEmpty().noneMatch(entry -> entry.cells().isEmpty());
     TableCluster cluster = new TableCluster(folder);
     try {
       cluster.start(leaderJar, followerJar);
       List<String> report = new ArrayList<>();
-      for (Entry entry : entries) {
-        report.addAll(differences(cluster, entry, leaderJar, followerJar));
+      for (int i = 0; i < entries.size(); i += step) {
+        report.addAll(differences(cluster, entries.get(i), leaderJar, followerJar));
       }
       if (!report.isEmpty()) {
         if (leaderJar.equals(followerJar)) {

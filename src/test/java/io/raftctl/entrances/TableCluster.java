@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Launcher;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
@@ -66,6 +67,9 @@ final class TableCluster {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Xmx512m",
+            jar.endsWith(System.getProperty("raftctl.jar"))
+                ? "-XX:AOTCache=" + Launcher.nodeCache()
+                : "-Xshare:auto",
             "-jar",
             jar.toString(),
             "node",

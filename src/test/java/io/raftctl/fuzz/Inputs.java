@@ -1,7 +1,7 @@
 package io.raftctl.fuzz;
 
 import com.sun.management.ThreadMXBean;
-import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Depth;
 import java.lang.management.ManagementFactory;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,13 +32,13 @@ public final class Inputs {
   }
 
   /// @param share the test's share of the inputs of `-Dfuzz.inputs`
-  /// @param few the number of inputs in a long build; every other build tries a quarter of it
+  /// @param few the number of inputs at full depth; every other build tries a quarter of it
   /// @param bytesMax the most memory that the thread may allocate for one input, including freed
   ///   memory
   public Inputs(Class<?> test, double share, int few, long bytesMax) {
     this.test = test;
     this.share = share;
-    this.few = LongRuns.count(few / 4, few);
+    this.few = Depth.count(few / 4, few);
     this.bytesMax = bytesMax;
   }
 

@@ -119,7 +119,7 @@ record MutantTester(Path root, Path folder, String classPath, Duration limit) {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-ea", "-XX:+UseSerialGC", "-Xmx1g"));
     command.add("--enable-native-access=ALL-UNNAMED");
-    command.addAll(List.of("-Draftctl.basedir=" + root, "-Draftctl.long=true"));
+    command.addAll(List.of("-Draftctl.basedir=" + root, "-Draftctl.depth=full"));
     command.addAll(List.of("-cp", classes + File.pathSeparator + classPath));
     command.add(main.getName());
     command.addAll(arguments);

@@ -8,8 +8,8 @@ import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -31,7 +31,7 @@ class CoreWalkTest {
   @ParameterizedTest(name = "{0} nodes, seeds {1} to {2}")
   @CsvSource({"1, 1, 5", "2, 6, 15", "3, 16, 55", "4, 56, 65", "5, 66, 100"})
   void randomEventsLoseNoCommittedEntry(int nodes, int firstSeed, int lastSeed) {
-    for (int seed = firstSeed; seed <= lastSeed; seed += LongRuns.count(3, 1)) {
+    for (int seed = firstSeed; seed <= lastSeed; seed += Depth.count(3, 1)) {
       try {
         walk(nodes, new SplittableRandom(seed));
       } catch (AssertionError | RuntimeException e) {

@@ -11,8 +11,8 @@ import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunEvents;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -103,7 +103,7 @@ class EventsTest {
   @Test
   @LongRun
   void eventsDoNotChangeTheRun() {
-    for (long seed = 1; seed <= LongRuns.count(4, 12); seed++) {
+    for (long seed = 1; seed <= Depth.count(4, 12); seed++) {
       PlayedSeed played = PlayedSeed.of(seed, RunOptions.NONE);
 
       play(played.script().lines());

@@ -14,8 +14,8 @@ import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Script;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -73,7 +73,7 @@ class SeedScriptTest {
   @Test
   @LongRun
   void scriptOfASeedGivesTheSameRun() {
-    for (long seed = 1; seed <= LongRuns.count(4, 25); seed++) {
+    for (long seed = 1; seed <= Depth.count(4, 25); seed++) {
       assertSame(seed, RunOptions.NONE);
     }
   }
@@ -81,7 +81,7 @@ class SeedScriptTest {
   @Test
   @LongRun
   void scriptOfASeedWithAllFaultsGivesTheSameRun() {
-    for (long seed = 1; seed <= LongRuns.count(2, 5); seed++) {
+    for (long seed = 1; seed <= Depth.count(2, 5); seed++) {
       assertSame(seed, new RunOptions(0, EnumSet.allOf(NamedFault.class)));
     }
   }

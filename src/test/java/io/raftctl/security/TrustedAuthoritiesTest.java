@@ -3,6 +3,7 @@ package io.raftctl.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLServerSocket;
@@ -141,6 +143,33 @@ class TrustedAuthoritiesTest {
           .extracting(TlsFailure::certificateProblem)
           .isEqualTo("its certificate is for db1, db2, and not for 127.0.0.1");
       served.join();
+    }
+  }
+
+  @Test
+  void rulesOfEtcdRefuseOtherNamesAndRevokedCertificates() throws Exception {
+    authority.issue("1", CertifiedName.ofNode("1", List.of("db1")), DAY);
+    authority.issue("2", CertifiedName.ofNode("2", List.of("db2")), DAY);
+    String revoke =
+        """
+        printf '[ca]\\ndefault_ca=own\\n[own]\\ndatabase=index\\ndefault_md=sha256\\n' >settings
+        : >index
+        openssl ca -config settings -cert ca.crt -keyfile ca.key -revoke 2.crt
+        openssl ca -config settings -cert ca.crt -keyfile ca.key -gencrl -crldays 1 -out revoked
+        """;
+    ProcessRun.Order.of(folder, "sh", "-ec", revoke).run().assertExit(0);
+    Map<TrustRules, String> refusals =
+        Map.of(
+            new TrustRules(false, List.of("1"), List.of(), null), "lacks the allowed name",
+            new TrustRules(false, List.of(), List.of("db1"), null), "lacks the allowed name",
+            new TrustRules(false, List.of(), List.of(), folder.resolve("revoked")), "is revoked");
+
+    for (var refusal : refusals.entrySet()) {
+      TlsFiles files = new TlsFiles(null, null, folder.resolve("ca.crt"), refusal.getKey());
+      var trust = TlsIdentity.load(files, _ -> {}).trust();
+      trust.checkClientTrusted(chain(identity("1", folder)), "EC");
+      assertThatThrownBy(() -> trust.checkClientTrusted(chain(identity("2", folder)), "EC"))
+          .hasMessage("the certificate of node 2 " + refusal.getValue());
     }
   }
 }

@@ -57,6 +57,7 @@ class ListenerTest {
     EtcdSettings standard = EtcdSettings.DEFAULT;
     return new EtcdSettings(
         clients,
+        List.of(),
         monitoring,
         new MemberAttributes("name", List.of("http://127.0.0.1:0")),
         standard.operationsMax(),
@@ -66,6 +67,7 @@ class ListenerTest {
         standard.retention(),
         standard.progressInterval(),
         EtcdSettings.DEFAULT.loginLifetime(),
+        true,
         1);
   }
 

@@ -30,7 +30,7 @@ class AdmissionTest {
 
   private static void check(Permissions client, Request request) {
     new Admission(new NodeGate(new NodeId("1"), AccessTable.EMPTY), Map.of(), null, 128, 1 << 20)
-        .checkRequest(new Caller(Entrance.ETCD, client, () -> {}), request);
+        .checkRequest(new Caller(Entrance.ETCD, client), request);
   }
 
   private static void assertAllowed(Permissions client, Request request) {

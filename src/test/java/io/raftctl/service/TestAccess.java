@@ -1,7 +1,6 @@
 package io.raftctl.service;
 
 import io.raftctl.node.Node;
-import java.time.Duration;
 import java.util.function.Consumer;
 
 /// Makes the access control of a port for clients.
@@ -9,7 +8,9 @@ public final class TestAccess {
   private TestAccess() {}
 
   public static AccessControl of(Node node, boolean needsCertificate, Consumer<String> log) {
-    Identities identities = new Identities(node, Duration.ofMinutes(5), System::currentTimeMillis);
-    return new AccessControl(identities, AccessControl.Port.forClients(needsCertificate), log);
+    Identities identities =
+        new Identities(node, Logins.Lifetime.DEFAULT, System::currentTimeMillis);
+    return new AccessControl(
+        identities, AccessControl.Port.forClients(needsCertificate, true), log);
   }
 }

@@ -8,6 +8,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
+import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.access.KeyGrant;
@@ -30,7 +31,7 @@ class UserAccessTest {
   private final EchoNode node = new EchoNode(new NodeId("1"));
   private Instant now = Instant.parse("2030-01-01T00:00:00Z");
   private final Identities identities =
-      new Identities(node, Duration.ofMinutes(5), () -> now.toEpochMilli());
+      new Identities(node, Logins.Lifetime.DEFAULT, () -> now.toEpochMilli());
   private final AccessControl plain = port(false, false);
 
   @BeforeEach
@@ -46,7 +47,8 @@ class UserAccessTest {
   private AccessControl port(boolean needsCredentials, boolean takesPasswords) {
     return new AccessControl(
         identities,
-        new AccessControl.Port(needsCredentials, takesPasswords, name -> !name.nodes().isEmpty()),
+        new AccessControl.Port(
+            needsCredentials, takesPasswords, true, name -> !name.nodes().isEmpty()),
         _ -> {});
   }
 
@@ -150,11 +152,11 @@ class UserAccessTest {
         .hasMessage("invalid auth token");
     stream.checkAgain();
     change(new UserChange(UserChange.Kind.USER_DELETE, "ann", ""));
-    assertThatThrownBy(stream::checkAgain).hasMessage("invalid auth token");
+    assertThatThrownBy(stream::checkAgain).hasMessage("Auth is on, and there is no user 'ann'");
   }
 
   @Test
-  void streamEndsOnlyIfThePermissionsOfItsOwnUserChange() {
+  void requestFailsOnlyIfThePermissionsOfItsOwnUserChange() {
     Caller ann = plain.admit(with(token("ann")), ClientRole.READ, Entrance.ETCD);
     Caller root = plain.admit(with(token("root")), ClientRole.READ, Entrance.ETCD);
     change(TestUsers.grant(KeyGrant.Kind.WRITE, "app/", "app0"));
@@ -178,5 +180,61 @@ class UserAccessTest {
     assertThat(plain.check(inPlainText, ClientRole.METRICS)).isEqualTo(scraper.permissions());
     now = now.plusSeconds(1);
     assertThatThrownBy(scraper::checkAgain).hasMessage("the token has expired");
+  }
+
+  @Test
+  void certificateIsNoUserUnlessThePortAllowsIt() {
+    var port = new AccessControl(identities, AccessControl.Port.forClients(true, false), _ -> {});
+
+    assertThatThrownBy(() -> port.check(certificate("root"), ClientRole.READ))
+        .hasMessage("Auth is on, and the request has no user");
+  }
+
+  @Test
+  void loginWithAFixedLifetimeEndsAlthoughItIsUsed() {
+    Logins logins =
+        new Logins(new Logins.Lifetime(Duration.ofSeconds(3), false), () -> now.toEpochMilli());
+    String token = logins.issue(node.access.users(), "ann", "hash of ann");
+
+    now = now.plusSeconds(2);
+    assertThat(logins.userOf(node.access.users(), token, true)).isEqualTo("ann");
+    now = now.plusSeconds(2);
+    assertThat(logins.userOf(node.access.users(), token, true)).isNull();
+  }
+
+  @Test
+  void renewalWithoutALoginStillNeedsTheCredentialsOfItsPort() {
+    Caller forged = port(true, true).admitStream(with("login.x"), ClientRole.WRITE, Entrance.ETCD);
+    assertThatThrownBy(forged.renewing()::current).hasMessageContaining("a certificate or a token");
+
+    Credentials ann = with(token("ann"));
+    now = now.plusSeconds(301);
+    Caller expired = port(true, true).admitStream(ann, ClientRole.WRITE, Entrance.ETCD);
+    assertThat(expired.renewing().current().permissions().user()).isEqualTo("ann");
+  }
+
+  @Test
+  void changeOfOneRoleKeepsTheKeysOfTheOthers() {
+    RoleKeys roles = new RoleKeys();
+    RoleKeys.Keys before = roles.of("app", node.access.users());
+    assertThat(before.grants()).isNotEmpty();
+
+    change(new UserChange(UserChange.Kind.ROLE_ADD, "other", ""));
+    assertThat(roles.of("app", node.access.users())).isSameAs(before);
+    change(TestUsers.grant(KeyGrant.Kind.READ, "x", "y"));
+    assertThat(roles.of("app", node.access.users()).readable()).isNotEqualTo(before.readable());
+  }
+
+  /// After a restart, a node has forgotten when a login was last used.
+  @Test
+  void clientOfEtcdIsToldToLogInAgainByANodeThatHasNotCaughtUp() {
+    Credentials ann = with(token("ann"));
+    now = now.plusSeconds(301);
+    node.caughtUp = false;
+
+    assertThatThrownBy(() -> plain.check(ann, ClientRole.WRITE))
+        .hasMessageContaining("has not caught up")
+        .extracting(it -> GrpcProblems.encode(it, Entrance.ETCD).getMessage())
+        .isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
   }
 }

@@ -7,8 +7,8 @@ import io.raftctl.simulation.fault.RunOptions;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.simulation.script.Script;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class ScriptTest {
   /// `SeedScriptTest` covers the first seeds, and also writes and reads their lines.
   @Test
   void scriptOfASeedGivesTheSameRun() {
-    for (long seed = 26; seed <= LongRuns.count(28, 50); seed++) {
+    for (long seed = 26; seed <= Depth.count(28, 50); seed++) {
       assertSame(seed, RunOptions.NONE);
     }
   }
@@ -39,7 +39,7 @@ class ScriptTest {
   @LongRun
   void scriptWithAllFaultsGivesTheSameRun() {
     Set<NamedFault> all = EnumSet.allOf(NamedFault.class);
-    for (long seed = 1; seed <= LongRuns.count(3, 10); seed++) {
+    for (long seed = 1; seed <= Depth.count(3, 10); seed++) {
       assertSame(seed, new RunOptions(5, all));
     }
   }

@@ -16,8 +16,8 @@ import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @CpuBound
 class SimulationTest {
   /// With fewer seeds some of the required events would not occur.
-  private static final long SEEDS = LongRuns.count(250, 1000);
+  private static final long SEEDS = Depth.count(250, 1000);
 
   /// The number of seeds that `assertFound` may try. `firstFailure` tries [#SEEDS].
   private static final long SEARCHED = 1000;
@@ -58,7 +58,7 @@ class SimulationTest {
     least.put(Mark.ENTRY_REPAIRED, SEEDS / 5);
     least.put(Mark.WRITE_MISDIRECTED, SEEDS / 15);
     least.put(Mark.MISDIRECTED_REPAIRED, SEEDS / 8);
-    least.put(Mark.DISK_LOST, (long) LongRuns.count(5, 50));
+    least.put(Mark.DISK_LOST, (long) Depth.count(5, 50));
     least.put(Mark.SNAPSHOT_FALLBACK, SEEDS / 10);
     least.put(Mark.SNAPSHOT_REPLACED, SEEDS / 100);
     least.put(Mark.NODE_JOINED, SEEDS / 10);

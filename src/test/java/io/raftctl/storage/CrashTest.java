@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.HardState;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.testing.CpuBound;
-import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Depth;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// result has all synced data, and no data that were never written.
 @CpuBound
 final class CrashTest {
-  private static final int SEEDS = LongRuns.count(4, 16);
+  private static final int SEEDS = Depth.count(4, 16);
   private static final String SEGMENT = "log-00000001";
 
   /// A record with five bytes of data.

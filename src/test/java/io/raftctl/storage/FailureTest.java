@@ -10,8 +10,8 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// process finds all synced data. A failed read is repeated.
 @CpuBound
 final class FailureTest {
-  private static final int SEEDS = LongRuns.count(4, 12);
+  private static final int SEEDS = Depth.count(4, 12);
 
   @ParameterizedTest
   @EnumSource

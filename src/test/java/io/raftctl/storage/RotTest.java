@@ -11,7 +11,7 @@ import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.testing.CpuBound;
-import io.raftctl.testing.LongRuns;
+import io.raftctl.testing.Depth;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +26,7 @@ final class RotTest {
   private static final int SECTOR = 512;
 
   /// Long runs damage three times as many places.
-  private static final int STEP = LongRuns.count(3, 1);
+  private static final int STEP = Depth.count(3, 1);
 
   @Test
   void changedByteLosesNoSyncedEntry() {

@@ -33,6 +33,10 @@ public final class EtcdMembers implements AutoCloseable {
 
   public String data = "data";
   public List<String> flags = List.of();
+
+  /// Flags that replace those of this class.
+  public List<String> lastFlags = List.of();
+
   public String javaOptions = NodeProcesses.SHORT_LIVED;
 
   /// The flags of `etcdctl` for TLS.
@@ -96,6 +100,7 @@ public final class EtcdMembers implements AutoCloseable {
     command.add("--listen-client-urls=" + url(client(member)));
     command.add("--advertise-client-urls=" + url(client(member)));
     command.add("--listen-metrics-urls=http://" + metrics(member));
+    command.addAll(lastFlags);
     Order order = Order.of(folder, command.toArray(String[]::new)).with(Launcher.environment());
     running.put(
         member,
@@ -148,6 +153,10 @@ public final class EtcdMembers implements AutoCloseable {
 
   public String log(int member) throws IOException {
     return Files.readString(logFile(member));
+  }
+
+  public int awaitExit(int member) throws InterruptedException {
+    return running.remove(member).waitFor();
   }
 
   public void signal(int member, String signal) throws Exception {

@@ -93,13 +93,28 @@ public final class Launcher {
     }
 
     /// A folder with a command `nice` that does not change the priority. The launcher trains with
-    /// the lowest priority, which would take too long while other tests run.
+    /// the lowest priority, which would take too long while other tests run. The command also turns
+    /// the optimizing compiler off, which few nodes of the tests use.
     private static String realPriority() throws IOException {
       Path folder = Files.createDirectories(CACHES.resolve("bin"));
       Path nice = folder.resolve("nice");
       if (!Files.exists(nice)) {
         Path written = Files.createTempFile(folder, "nice", null);
-        Files.writeString(written, "#!/bin/sh\nshift 2\nexec \"$@\"\n");
+        Files.writeString(
+            written,
+            """
+            #!/bin/sh
+            shift 2
+            for word; do
+              shift
+              case $word in
+                -XX:TieredStopAtLevel=*) word=-XX:TieredStopAtLevel=1 ;;
+                -XX:+AOTRecordTraining) word=-XX:-AOTRecordTraining ;;
+              esac
+              set -- "$@" "$word"
+            done
+            exec "$@"
+            """);
         Files.setPosixFilePermissions(written, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.move(written, nice, StandardCopyOption.ATOMIC_MOVE);
       }

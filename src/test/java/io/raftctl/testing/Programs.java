@@ -10,13 +10,13 @@ public final class Programs {
 
   /// Skips the test if the program is missing.
   ///
-  /// @param product `etcd-3.5`, `kubernetes` or `prometheus`
+  /// @param product `etcd-3.5`, `kubernetes`, `prometheus` or a release of raftctl
   public static Path of(String product, String name) {
     String standard = System.getProperty("user.home") + "/.cache/raftctl-test-programs";
     String folder = System.getenv().getOrDefault("RAFTCTL_TEST_PROGRAMS", standard);
     Path program = Path.of(folder, product, "bin", name);
     Assumptions.assumeTrue(
-        Files.isExecutable(program), program + " is missing; run .ci/install-programs");
+        Files.exists(program), program + " is missing; run .ci/install-programs");
     return program;
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -40,6 +40,7 @@ class TortureEndToEndTest {
   private Order order(String... arguments) {
     return new NodeProcesses(folder, List.of())
         .command(arguments)
+        .with("RAFTCTL_JAVA_OPTS", "-XX:TieredStopAtLevel=" + Depth.count(1, 4))
         .with("XDG_STATE_HOME", folder.resolve("state").toString());
   }
 
@@ -96,7 +97,7 @@ class TortureEndToEndTest {
   }
 
   static List<String> workloads() {
-    return List.of("lock", "append").subList(0, LongRuns.count(1, 2));
+    return List.of("lock", "append");
   }
 
   @ParameterizedTest

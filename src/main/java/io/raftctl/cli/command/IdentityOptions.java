@@ -71,6 +71,11 @@ public final class IdentityOptions {
   /// A regular file is read for each login, so that a long command follows a new password.
   private static Supplier<String> password(Console console, String name) throws ClusterException {
     String first = firstLine(read(console, name, "password"));
+    if (first.isEmpty()) {
+      throw ClusterException.usage(
+          "the first line of %s is empty".formatted(name.equals("-") ? "standard input" : name),
+          "put the password into that line");
+    }
     if (name.equals("-") || !Files.isRegularFile(console.directory().resolve(name))) {
       return () -> first;
     }

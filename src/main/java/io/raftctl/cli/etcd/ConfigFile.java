@@ -8,9 +8,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -21,14 +24,22 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/// The file of `--config-file`: YAML with the names of the flags, and with two sections for TLS.
+/// The file of `--config-file`: YAML with the names of the flags, and with a few sections. As in
+/// etcd, names may have capitals, and the last of equal names counts.
 final class ConfigFile {
   private static final int BYTES_MAX = 64 << 10;
   private static final String HINT = "correct the file";
 
-  /// The sections for TLS, with the start of the names of their flags.
+  /// The sections, with the start of the names of their flags.
   private static final Map<String, String> SECTIONS =
-      Map.of("client-transport-security", "", "peer-transport-security", "peer-");
+      Map.of(
+          "client-transport-security", "",
+          "peer-transport-security", "peer-",
+          "socket-options", "socket-",
+          "discovery-config", "");
+
+  /// The most mappings that `<<` merges into one another.
+  private static final int MERGES_MAX = 8;
 
   private final String name;
   private final Map<String, FlagValues.Setting> settings = new TreeMap<>();
@@ -41,14 +52,14 @@ final class ConfigFile {
   static Map<String, FlagValues.Setting> read(Path directory, String name) throws ClusterException {
     ConfigFile file = new ConfigFile(name);
     Node root = file.parse(directory.resolve(name));
-    for (NodeTuple setting : file.pairs(root)) {
-      String key = file.text(setting.getKeyNode());
+    for (NodeTuple setting : root == null ? List.<NodeTuple>of() : file.pairs(root, 0)) {
+      String key = file.key(setting);
       String prefix = SECTIONS.get(key);
       if (prefix == null) {
         file.add(key, setting);
       } else {
-        for (NodeTuple inner : file.pairs(setting.getValueNode())) {
-          file.add(flag(prefix, file.text(inner.getKeyNode())), inner);
+        for (NodeTuple inner : file.pairs(setting.getValueNode(), 0)) {
+          file.add(flag(prefix, file.key(inner)), inner);
         }
       }
     }
@@ -61,7 +72,8 @@ final class ConfigFile {
         : prefix + key;
   }
 
-  private Node parse(Path file) throws ClusterException {
+  /// The first document; null if there is none.
+  private @Nullable Node parse(Path file) throws ClusterException {
     byte[] bytes;
     try (InputStream input = Files.newInputStream(file)) {
       bytes = input.readNBytes(BYTES_MAX + 1);
@@ -73,9 +85,11 @@ final class ConfigFile {
       throw ClusterException.usage(name + " is larger than 64 KiB", "name etcd's configuration");
     }
     try {
-      return new Compose(LoadSettings.builder().build())
-          .composeInputStream(new ByteArrayInputStream(bytes))
-          .orElseThrow(() -> ClusterException.usage(name + " has no settings", HINT));
+      Iterator<Node> documents =
+          new Compose(LoadSettings.builder().build())
+              .composeAllFromInputStream(new ByteArrayInputStream(bytes))
+              .iterator();
+      return documents.hasNext() ? documents.next() : null;
     } catch (MarkedYamlEngineException e) {
       int line = e.getProblemMark().map(mark -> mark.getLine() + 1).orElse(1);
       throw ClusterException.usage("%s, line %d: %s".formatted(name, line, e.getProblem()), HINT);
@@ -85,9 +99,13 @@ final class ConfigFile {
     }
   }
 
-  private List<NodeTuple> pairs(Node node) throws ClusterException {
-    if (node instanceof MappingNode mapping) {
-      return mapping.getValue();
+  private List<NodeTuple> pairs(Node node, int merges) throws ClusterException {
+    if (node instanceof MappingNode mapping && merges <= MERGES_MAX) {
+      List<NodeTuple> all = new ArrayList<>();
+      for (NodeTuple pair : mapping.getValue()) {
+        all.addAll(key(pair).equals("<<") ? pairs(pair.getValueNode(), merges + 1) : List.of(pair));
+      }
+      return all;
     }
     if (node instanceof ScalarNode && text(node).isEmpty()) {
       return List.of();
@@ -99,19 +117,24 @@ final class ConfigFile {
     Node value = setting.getValueNode();
     List<String> parts = new ArrayList<>();
     for (Node part : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
-      parts.add(text(part));
+      // The value of an unknown setting may have any form.
+      parts.add(EtcdFlags.TABLE.containsKey(flag) ? text(part) : "");
     }
     String source = place(setting.getKeyNode()) + ": " + text(setting.getKeyNode());
-    if (settings.put(flag, new FlagValues.Setting(source, String.join(",", parts))) != null) {
-      throw ClusterException.usage(source + " is given twice", HINT);
-    }
+    settings.put(flag, new FlagValues.Setting(source, String.join(",", parts)));
+  }
+
+  private String key(NodeTuple setting) throws ClusterException {
+    return text(setting.getKeyNode()).toLowerCase(Locale.ROOT);
   }
 
   private String text(Node node) throws ClusterException {
     if (!(node instanceof ScalarNode scalar)) {
       throw ClusterException.usage(place(node) + ": expected a single value", HINT);
     }
-    return scalar.isPlain() && scalar.getValue().matches("~|null") ? "" : scalar.getValue();
+    return scalar.isPlain() && scalar.getValue().matches("~|null|Null|NULL")
+        ? ""
+        : scalar.getValue();
   }
 
   private String place(Node node) {

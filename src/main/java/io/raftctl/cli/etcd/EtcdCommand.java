@@ -17,13 +17,17 @@ import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /// `etcd`: runs a node with the flags and the environment variables of etcd.
 ///
 /// Standard output stays empty, as with etcd, except with `-o json` or `--version`. The log on
-/// standard error says when the node is ready, in the words for which scripts wait.
+/// standard error says when the node has reached its cluster, is ready or was removed, in the words
+/// for which start scripts wait.
 public final class EtcdCommand extends Subcommand {
+  private static final String REMOVED = "the member has been permanently removed from the cluster";
+
   private final EtcdFlags flags = new EtcdFlags(syntax);
 
   @Override
@@ -67,7 +71,9 @@ public final class EtcdCommand extends Subcommand {
             given.parse(
                 "log-level",
                 "info",
-                it -> ConsoleLog.Level.parse(it.matches("panic|fatal") ? "error" : it)),
+                it ->
+                    ConsoleLog.Level.parse(
+                        it.toLowerCase(Locale.ROOT).replaceFirst("^(d?panic|fatal)$", "error"))),
             given
                 .parse("log-format", "console", it -> Options.oneOf(it, "json", "console"))
                 .equals("json"));
@@ -75,7 +81,8 @@ public final class EtcdCommand extends Subcommand {
     for (String variable : flags.unknownVariables(console.env())) {
       log.warn("the variable " + variable + " is ignored, because etcd has no such setting");
     }
-    NodeSettings settings = FlagSettings.of(given, console.directory(), log);
+    NodeSettings settings =
+        FlagSettings.of(new FlagValues(given.settings(), log::warn), console.directory(), log);
     if (!settings.id().value().equals(name)) {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }
@@ -97,10 +104,14 @@ public final class EtcdCommand extends Subcommand {
                   if (node.server().expelled().isDone()) {
                     return; // Another node has refused it.
                   }
+                  if (node.server().hasPeers()) {
+                    log.accept("established TCP streaming connection with remote peer");
+                  }
                   log.accept("ready to serve client requests at " + urls);
                   notifySystemd(console.env().getOrDefault("NOTIFY_SOCKET", ""), log::warn);
                 },
                 Thread::startVirtualThread);
+    var _ = node.server().expelled().thenRun(() -> log.error(REMOVED));
     return node.awaitFailure(
         "to use it again, remove it if it is still listed, delete its data directory, and run"
             + " 'etcdctl member add'");

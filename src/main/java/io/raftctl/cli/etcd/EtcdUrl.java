@@ -1,7 +1,6 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,18 +23,8 @@ record EtcdUrl(boolean isTls, Address address) {
     return new EtcdUrl(shape.group(1).equals("https"), Address.parseNew(shape.group(2)));
   }
 
-  /// Reads URLs between commas.
-  static List<EtcdUrl> parseAll(String text) {
-    return Arrays.stream(text.split(",", -1)).map(String::strip).map(EtcdUrl::parse).toList();
-  }
-
-  /// Reads a list of one URL. A member has one address for other members.
-  static EtcdUrl parseOne(String text) {
-    List<EtcdUrl> urls = parseAll(text);
-    if (urls.size() > 1) {
-      throw new IllegalArgumentException("'" + text + "' has several URLs; give only one");
-    }
-    return urls.getFirst();
+  boolean isAmong(List<EtcdUrl> urls) {
+    return urls.stream().anyMatch(url -> url.address.isSameAs(address));
   }
 
   @Override

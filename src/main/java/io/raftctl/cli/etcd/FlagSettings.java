@@ -1,31 +1,35 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
-import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
+import io.raftctl.server.etcd.file.RestoredDirectory;
+import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Converts the values of etcd's flags to the settings of a node, with the defaults of etcd.
 final class FlagSettings {
   /// The name of a member without `--name`.
   static final String NAME = "default";
 
-  private static final String CLIENT_URL = "http://localhost:2379";
-  private static final String PEER_URL = "http://localhost:2380";
+  static final String CLIENT_URL = "http://localhost:2379";
+  static final String PEER_URL = "http://localhost:2380";
   private static final Address ANY_PORT = new Address("127.0.0.1", 0);
 
   /// As in etcd, an election needs several lost heartbeats.
@@ -35,12 +39,12 @@ final class FlagSettings {
   private static final int ELECTION_MILLIS_MAX = 50_000;
   private static final int OPERATIONS_MAX = 10_000;
 
-  /// Larger entries delay heartbeats until followers start an election.
-  private static final int REQUEST_BYTES_MAX = 4 << 20;
-
   private static final long SNAPSHOT_BYTES = 64 << 20;
 
-  private static final Pattern SPAN = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
+  private static final Pattern SPAN =
+      Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|[uµμ]s|ms|s|m|h)");
+
+  private static final Pattern LOGIN_TIME = Pattern.compile("(?:.*,)?ttl=([^,]*).*");
 
   private FlagSettings() {}
 
@@ -52,24 +56,33 @@ final class FlagSettings {
     long heartbeat =
         flags.number("heartbeat-interval", 100, HEARTBEAT_MILLIS_MIN, ELECTION_MILLIS_MAX);
     long election =
-        flags.number("election-timeout", 1000, HEARTBEAT_MILLIS_MIN, ELECTION_MILLIS_MAX);
+        flags.number(
+            "election-timeout",
+            1000,
+            HEARTBEATS_IN_AN_ELECTION_MIN * HEARTBEAT_MILLIS_MIN,
+            ELECTION_MILLIS_MAX);
     if (election < HEARTBEATS_IN_AN_ELECTION_MIN * heartbeat) {
       throw ClusterException.usage(
           "--election-timeout (%d) must be at least %d times --heartbeat-interval (%d)"
               .formatted(election, HEARTBEATS_IN_AN_ELECTION_MIN, heartbeat),
           "");
     }
-    TlsFlags files = new TlsFlags(flags, directory, log::warn);
-    EtcdSettings etcd = etcd(flags, files);
-    EtcdUrl listen = flags.parse("listen-peer-urls", PEER_URL, EtcdUrl::parseOne);
-    NodeTls tls = files.ofMembers(listen);
+    Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
+    Path logs = directory.resolve(flags.text("wal-dir", data.resolve("member/wal").toString()));
+    TlsFlags files = new TlsFlags(flags, directory, data, log::warn);
+    List<EtcdUrl> advertised = flags.urls("initial-advertise-peer-urls", PEER_URL);
+    List<EtcdUrl> ports = portsForMembers(flags, advertised);
+    EtcdSettings etcd = etcd(flags, files, ports.stream().skip(1).map(EtcdUrl::address).toList());
+    EtcdUrl listen = ports.getFirst();
+    NodeTls tls =
+        files.ofMembers(listen, Stream.concat(advertised.stream(), ports.stream()).toList());
     if (tls != null) {
       TlsIdentity.useInProcess(tls.outgoing()); // Also for the request to the members, below.
     }
-    Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
-    InitialMembers member = InitialMembers.of(flags, listen.isTls(), data, log);
-    Path folder = InitialMembers.data(data);
-    if (!folder.equals(data) && InitialMembers.isBegun(data)) {
+    MemberDirectory folders = new MemberDirectory(new RestoredDirectory(data, logs));
+    InitialMembers member = InitialMembers.of(flags, advertised, listen.isTls(), folders, log);
+    Path folder = folders.data();
+    if (!folder.equals(data) && MemberDirectory.isBegun(data)) {
       log.warn("uses the data in %s, and not the other data in %s".formatted(folder, data));
     }
     return new NodeSettings(
@@ -92,97 +105,131 @@ final class FlagSettings {
         etcd);
   }
 
-  private static EtcdSettings etcd(FlagValues flags, TlsFlags files) throws ClusterException {
+  /// The URLs on which the node listens for members. The first is the one that they connect to.
+  private static List<EtcdUrl> portsForMembers(FlagValues flags, List<EtcdUrl> advertised)
+      throws ClusterException {
+    List<EtcdUrl> ports = new ArrayList<>(flags.urls("listen-peer-urls", PEER_URL));
+    if (ports.isEmpty() || advertised.isEmpty()) {
+      throw ClusterException.usage(
+          "raftctl does not support Unix sockets between members", "use http:// or https://");
+    }
+    ports.sort(
+        Comparator.comparing((EtcdUrl url) -> url.isTls() != advertised.getFirst().isTls())
+            .thenComparing(url -> !url.isAmong(advertised))
+            .thenComparing(url -> url.address().isLoopback()));
+    boolean isTls = ports.getFirst().isTls();
+    if (ports.removeIf(url -> url.isTls() != isTls)) {
+      flags.log().accept("--listen-peer-urls mixes http and https, so only " + ports + " are used");
+    }
+    return ports;
+  }
+
+  private static EtcdSettings etcd(FlagValues flags, TlsFlags files, List<Address> members)
+      throws ClusterException {
     if (flags.has("listen-client-urls") && !flags.has("advertise-client-urls")) {
       throw ClusterException.usage(
           "--listen-client-urls needs --advertise-client-urls",
           "name the URLs at which clients reach this member");
     }
     List<String> advertised =
-        flags.parse("advertise-client-urls", CLIENT_URL, EtcdUrl::parseAll).stream()
-            .map(EtcdUrl::toString)
-            .toList();
-    List<EtcdUrl> monitoring =
-        flags.has("listen-metrics-urls")
-            ? flags.parse("listen-metrics-urls", "", EtcdUrl::parseAll)
-            : List.of();
-    List<EtcdUrl> clients =
-        new ArrayList<>(flags.parse("listen-client-urls", CLIENT_URL, EtcdUrl::parseAll));
-    if (flags.has("listen-client-http-urls")) {
-      clients.addAll(flags.parse("listen-client-http-urls", "", EtcdUrl::parseAll));
-    }
-    String learners = "max-learners";
-    String progress = "watch-progress-notify-interval";
+        flags.urls("advertise-client-urls", CLIENT_URL).stream().map(EtcdUrl::toString).toList();
+    List<EtcdUrl> clients = new ArrayList<>(flags.urls("listen-client-urls", CLIENT_URL));
+    clients.addAll(flags.urls("listen-client-http-urls", ""));
     return new EtcdSettings(
         files.listeners(clients),
-        files.listeners(monitoring),
+        members,
+        files.listeners(flags.urls("listen-metrics-urls", "")),
         new MemberAttributes(flags.text("name", NAME), advertised),
         (int) flags.number("max-txn-ops", RequestRules.OPERATIONS_MAX, 1, OPERATIONS_MAX),
         (int)
-            flags.number("max-request-bytes", EtcdSettings.REQUEST_BYTES_MAX, 1, REQUEST_BYTES_MAX),
+            flags.number(
+                "max-request-bytes", CommandSize.DEFAULT_BYTES_MAX, 1, CommandSize.BYTES_MAX),
         quotaBytes(flags),
         Long.MAX_VALUE,
         retention(flags),
-        flags.parse(
-            flags.has(progress) ? progress : "experimental-" + progress,
-            "10m",
-            FlagSettings::interval),
-        Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE)),
-        (int)
-            flags.number(
-                flags.has(learners) ? learners : "experimental-" + learners,
-                1,
-                0,
-                Integer.MAX_VALUE));
+        flags.parse(flags.nameOf("watch-progress-notify-interval"), "0", FlagSettings::interval),
+        loginLifetime(flags),
+        flags.isOn("client-cert-auth"),
+        learnersMax(flags));
+  }
+
+  private static int learnersMax(FlagValues flags) throws ClusterException {
+    String flag = flags.nameOf("max-learners");
+    return (int) flags.number(flag, flags.has(flag) ? 0 : 1, 0, Integer.MAX_VALUE);
   }
 
   /// Without a quota, the memory of the node is the limit.
   private static long quotaBytes(FlagValues flags) throws ClusterException {
-    return flags.text("quota-backend-bytes", "0").matches("0|-[0-9]+")
-        ? Long.MAX_VALUE
-        : flags.number("quota-backend-bytes", 0, 1, Long.MAX_VALUE);
+    long bytes = flags.number("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
+    return bytes > 0 ? bytes : Long.MAX_VALUE;
+  }
+
+  /// raftctl signs logins with its own key, so only the `ttl` of a JSON Web Token counts.
+  private static Logins.Lifetime loginLifetime(FlagValues flags) throws ClusterException {
+    Duration idle = Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE));
+    return flags.parse(
+        "auth-token",
+        "simple",
+        text -> {
+          Matcher time = LOGIN_TIME.matcher(text);
+          Duration fixed = time.matches() ? span(time.group(1)) : Duration.ZERO;
+          return text.startsWith("jwt")
+              ? new Logins.Lifetime(fixed.isZero() ? idle : fixed, false)
+              : new Logins.Lifetime(idle, true);
+        });
   }
 
   private static Retention retention(FlagValues flags) throws ClusterException {
     String mode =
         flags.parse(
             "auto-compaction-mode", "periodic", it -> Options.oneOf(it, "periodic", "revision"));
+    boolean isPeriodic = mode.equals("periodic");
     return flags.parse(
         "auto-compaction-retention",
         "0",
         text -> {
-          if (text.matches("0(ms|s|m|h)?")) {
+          // As in etcd, a time in place of a number of revisions counts in nanoseconds.
+          Duration time = span(text.matches("[0-9]+") ? text + (isPeriodic ? "h" : "ns") : text);
+          if (time.isZero()) {
             return new Retention.Unlimited();
           }
-          boolean isNumber = text.matches("[0-9]{1,18}");
-          if (mode.equals("periodic")) {
-            return new Retention.Period(span(isNumber ? text + "h" : text));
-          }
-          if (!isNumber) {
-            throw new IllegalArgumentException("'" + text + "' is not a number of revisions");
-          }
-          return new Retention.Revisions(Long.parseLong(text));
+          return isPeriodic
+              ? new Retention.Period(atLeast(Duration.ofSeconds(1), time))
+              : new Retention.Revisions(time.toNanos());
         });
   }
 
-  /// A configuration file has an interval in nanoseconds.
+  /// A configuration file has an interval in nanoseconds. The limits are those of etcd.
   private static Duration interval(String text) {
-    return span(text.matches("[0-9]{10,18}") ? Long.parseLong(text) / 1_000_000_000 + "s" : text);
+    Duration given = span(text.matches("[0-9]+") ? text + "ns" : text);
+    return given.isZero() ? Duration.ofMinutes(10) : atLeast(Duration.ofMillis(100), given);
+  }
+
+  private static Duration atLeast(Duration min, Duration time) {
+    return time.compareTo(min) < 0 ? min : time;
   }
 
   /// Reads a span of time as Go writes it, such as `1h30m`.
   private static Duration span(String text) {
     Matcher parts = SPAN.matcher(text);
-    Duration sum = Duration.ZERO;
+    double nanos = 0;
     int end = 0;
     while (parts.find() && parts.start() == end) {
-      sum = sum.plusMillis(Durations.micros(parts.group(1), parts.group(2)) / 1_000);
+      double unit =
+          switch (parts.group(2)) {
+            case "h" -> 3600e9;
+            case "m" -> 60e9;
+            case "s" -> 1e9;
+            case "ms" -> 1e6;
+            case "ns" -> 1;
+            default -> 1e3;
+          };
+      nanos += Double.parseDouble(parts.group(1)) * unit;
       end = parts.end();
     }
-    if (end < text.length() || sum.toSeconds() < 1) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a time of a second or more, such as 72h or 30m");
+    if (end < text.length() && !text.equals("0")) {
+      throw new IllegalArgumentException("'" + text + "' is not a time, such as 72h or 30m");
     }
-    return sum;
+    return Duration.ofNanos(Math.round(nanos));
   }
 }

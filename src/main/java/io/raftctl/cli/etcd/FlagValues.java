@@ -2,15 +2,22 @@ package io.raftctl.cli.etcd;
 
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The values of etcd's flags that were given.
 ///
 /// @param settings by the name of the flag, without hyphens
-record FlagValues(Map<String, Setting> settings) {
+/// @param log takes a line for each value that is ignored or changed
+record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
   /// @param source the flag or its environment variable, for messages
   record Setting(String source, String text) {}
 
@@ -19,7 +26,8 @@ record FlagValues(Map<String, Setting> settings) {
     return !text(flag, "").isEmpty();
   }
 
-  /// Whether a switch is on. Its value is one of the words that Go accepts for true and false.
+  /// Whether a switch is on. Its value is one of the words that Go or YAML 1.1 have for true and
+  /// false.
   ///
   /// @throws ClusterException if its value is no such word
   boolean isOn(String flag) throws ClusterException {
@@ -28,8 +36,8 @@ record FlagValues(Map<String, Setting> settings) {
         "false",
         text ->
             switch (text.toLowerCase(Locale.ROOT)) {
-              case "true", "t", "1" -> true;
-              case "false", "f", "0" -> false;
+              case "true", "t", "1", "yes", "y", "on" -> true;
+              case "false", "f", "0", "no", "n", "off" -> false;
               default -> throw new IllegalArgumentException("'" + text + "' is not true or false");
             });
   }
@@ -47,26 +55,59 @@ record FlagValues(Map<String, Setting> settings) {
     return Options.parse(source(flag), text(flag, standard), parser);
   }
 
-  /// A whole number.
-  ///
-  /// @throws ClusterException if it is not between the limits
-  long number(String flag, long standard, long min, long max) throws ClusterException {
-    return parse(
-        flag,
-        String.valueOf(standard),
-        text -> {
-          if (text.matches("[0-9]{1,18}")) {
-            long number = Long.parseLong(text);
-            if (number >= min && number <= max) {
-              return number;
-            }
-          }
-          throw new IllegalArgumentException(
-              "'%s' is not a whole number from %d to %d".formatted(text, min, max));
-        });
+  /// The parts between commas, without empty ones.
+  List<String> list(String flag) {
+    return parts(text(flag, ""));
   }
 
-  private String source(String flag) {
+  static List<String> parts(String text) {
+    return Stream.of(text.split(",", -1)).map(String::strip).filter(it -> !it.isEmpty()).toList();
+  }
+
+  /// The URLs of a flag. Unix sockets are ignored.
+  List<EtcdUrl> urls(String flag, String standard) throws ClusterException {
+    List<EtcdUrl> urls = new ArrayList<>();
+    for (String url : parts(text(flag, standard))) {
+      if (url.matches("unixs?:.*")) {
+        log.accept("%s: %s is ignored, because it is a Unix socket".formatted(source(flag), url));
+      } else {
+        urls.add(Options.parse(source(flag), url, EtcdUrl::parse));
+      }
+    }
+    return urls.stream().distinct().toList();
+  }
+
+  /// A whole number. Etcd takes numbers beyond raftctl's limits, so the nearest limit replaces one.
+  ///
+  /// @param standard the value if the flag is not given, or 0
+  /// @throws ClusterException if it is no number
+  long number(String flag, long standard, long min, long max) throws ClusterException {
+    BigInteger given = parse(flag, "0", FlagValues::number);
+    BigInteger used = given.max(BigInteger.valueOf(min)).min(BigInteger.valueOf(max));
+    if (given.signum() != 0 && !used.equals(given)) {
+      log.accept("%s is %s, and raftctl uses its limit %s".formatted(source(flag), given, used));
+    }
+    return given.signum() == 0 ? standard : used.longValueExact();
+  }
+
+  /// Reads a number of Go, such as `1_000` or `0x10`, or one of YAML, such as `8e9`.
+  private static BigInteger number(String text) {
+    String plain = text.replace("_", "").replaceFirst("^0[oO]", "0");
+    try {
+      return plain.matches("[+-]?0[0-9xX].*")
+          ? BigInteger.valueOf(Long.decode(plain))
+          : new BigDecimal(plain.matches(".*[eE].{4,}") ? "" : plain).toBigIntegerExact();
+    } catch (NumberFormatException | ArithmeticException e) {
+      throw new IllegalArgumentException("'" + text + "' is not a whole number", e);
+    }
+  }
+
+  /// The name under which a flag is given that older releases of etcd call experimental.
+  String nameOf(String flag) {
+    return has(flag) ? flag : "experimental-" + flag;
+  }
+
+  String source(String flag) {
     @Nullable Setting setting = settings.get(flag);
     return setting == null ? "--" + flag : setting.source;
   }

@@ -1,12 +1,17 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
+import io.raftctl.security.TrustRules;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,23 +21,22 @@ import org.jspecify.annotations.Nullable;
 /// a URL with `http` uses plain text even if there are certificates.
 ///
 /// @param directory the current directory
+/// @param data the `--data-dir`, which keeps the certificates of `--auto-tls`
 /// @param log receives a line when changed certificates have been loaded, or cannot be
-record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
+record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> log) {
   /// The ports for clients at these URLs.
   ///
   /// @throws ClusterException if a file is missing or unusable
   List<Listener> listeners(List<EtcdUrl> urls) throws ClusterException {
-    boolean needsCertificate = flags.has("trusted-ca-file") || flags.isOn("client-cert-auth");
-    if (flags.isOn("client-cert-auth") && !flags.has("trusted-ca-file")) {
+    boolean isTls = urls.stream().anyMatch(EtcdUrl::isTls);
+    boolean needsCertificate = flags.has("trusted-ca-file");
+    if (isTls && flags.isOn("client-cert-auth") && !needsCertificate) {
       throw ClusterException.usage(
           "--client-cert-auth needs --trusted-ca-file",
           "name the file of the clients' authorities");
     }
     TlsVersion lowest = lowest();
-    TlsIdentity identity =
-        urls.stream().anyMatch(EtcdUrl::isTls)
-            ? identity("", needsCertificate ? "trusted-ca-file" : "cert-file")
-            : null;
+    TlsIdentity identity = isTls ? ofClients(urls) : null;
     return urls.stream()
         .map(
             url ->
@@ -42,17 +46,37 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
         .toList();
   }
 
+  private TlsIdentity ofClients(List<EtcdUrl> urls) throws ClusterException {
+    TrustRules rules =
+        new TrustRules(
+            false,
+            flags.list("client-cert-allowed-cn"),
+            flags.list("client-cert-allowed-hostname"),
+            optionalFile("client-crl-file"));
+    return identity("", optionalFile("trusted-ca-file"), rules, urls);
+  }
+
   /// The use of TLS between members; null for plain text. All members show certificates, also
   /// without `--peer-client-cert-auth`.
   ///
+  /// @param advertised the URLs of this member
   /// @throws ClusterException if a file is missing or unusable
-  @Nullable NodeTls ofMembers(EtcdUrl listen) throws ClusterException {
+  @Nullable NodeTls ofMembers(EtcdUrl listen, List<EtcdUrl> advertised) throws ClusterException {
     if (!listen.isTls()) {
       return null;
     }
-    TlsIdentity identity = identity("peer-", "peer-trusted-ca-file");
+    String authorities = "peer-trusted-ca-file";
+    boolean trustsAll = isAutomatic("peer-") && !flags.has(authorities);
+    Path trusted = trustsAll ? null : file(authorities);
+    TrustRules rules =
+        new TrustRules(
+            trustsAll,
+            flags.list("peer-cert-allowed-cn"),
+            flags.list("peer-cert-allowed-hostname"),
+            optionalFile("peer-crl-file"));
+    TlsIdentity identity = identity("peer-", trusted, rules, advertised);
     boolean hasTwo = flags.has("peer-client-cert-file") || flags.has("peer-client-key-file");
-    TlsIdentity outgoing = hasTwo ? identity("peer-client-", "peer-trusted-ca-file") : identity;
+    TlsIdentity outgoing = hasTwo ? identity("peer-client-", trusted, rules, advertised) : identity;
     return new NodeTls(identity, outgoing, NodeTls.Mode.REQUIRE, lowest());
   }
 
@@ -60,16 +84,40 @@ record TlsFlags(FlagValues flags, Path directory, Consumer<String> log) {
     return flags.parse("tls-min-version", "TLS1.2", TlsVersion::parse);
   }
 
-  private TlsIdentity identity(String prefix, String authorities) throws ClusterException {
+  /// As in etcd, a given certificate wins over `--auto-tls`.
+  private boolean isAutomatic(String prefix) throws ClusterException {
+    return flags.isOn(prefix + "auto-tls") && !flags.has(prefix + "cert-file");
+  }
+
+  /// @param authorities null if none is asked for
+  /// @param urls their hosts are named in an automatic certificate
+  private TlsIdentity identity(
+      String prefix, @Nullable Path authorities, TrustRules rules, List<EtcdUrl> urls)
+      throws ClusterException {
+    boolean isAutomatic = isAutomatic(prefix);
+    Path fixtures = data.resolve("fixtures").resolve(prefix.isEmpty() ? "client" : "peer");
+    Path certificate = isAutomatic ? fixtures.resolve("cert.pem") : file(prefix + "cert-file");
+    Path key = isAutomatic ? fixtures.resolve("key.pem") : file(prefix + "key-file");
     try {
-      return TlsIdentity.load(
-          new TlsFiles(file(prefix + "cert-file"), file(prefix + "key-file"), file(authorities)),
-          log);
+      // Members compare the host, which may have changed. Clients may have a copy of the file.
+      if (isAutomatic && (!prefix.isEmpty() || !Files.exists(certificate))) {
+        PrivateFiles.createDirectory(data);
+        Files.createDirectories(fixtures);
+        List<String> hosts = urls.stream().map(url -> url.address().host()).distinct().toList();
+        CertificateAuthority.selfSigned(certificate, key, hosts);
+      }
+      Path trusted = authorities == null ? certificate : authorities;
+      return TlsIdentity.load(new TlsFiles(certificate, key, trusted, rules), log);
     } catch (IOException e) {
       throw ClusterException.local(
-          String.valueOf(e.getMessage()),
-          "check --%1$scert-file, --%1$skey-file and --%2$s".formatted(prefix, authorities));
+          FileErrors.describe(e),
+          "check --%1$scert-file, --%1$skey-file and --%2$strusted-ca-file"
+              .formatted(prefix, prefix.isEmpty() ? "" : "peer-"));
     }
+  }
+
+  private @Nullable Path optionalFile(String flag) throws ClusterException {
+    return flags.has(flag) ? file(flag) : null;
   }
 
   private Path file(String flag) throws ClusterException {

@@ -7,9 +7,10 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.script.ScriptCheck;
-import java.io.BufferedReader;
+import io.raftctl.script.ScriptRunner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.LineNumberReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.StringReader;
@@ -25,6 +26,7 @@ final class FaultScript {
   private final ClusterSession session;
   private final String file;
   private final String text;
+  private final LineNumberReader lines;
   private final boolean hasCommand;
   private @Nullable Thread thread;
 
@@ -39,6 +41,7 @@ final class FaultScript {
     this.session = session;
     this.file = file;
     this.text = session.read(file, "--faults");
+    this.lines = new LineNumberReader(new StringReader(text));
     this.hasCommand =
         ScriptCheck.require(text, file, nodes, session.commandLine().apply(session.report()));
   }
@@ -58,9 +61,7 @@ final class FaultScript {
     try {
       code =
           new ClusterSession(report, session.commandLine(), false)
-              .visit(
-                  cluster,
-                  new ClusterSession.Input(new BufferedReader(new StringReader(text)), file));
+              .visit(cluster, new ClusterSession.Input(lines, file));
     } catch (ClusterException | IOException e) {
       code = report.failed(file + ": " + e.getMessage(), "");
     }
@@ -72,10 +73,30 @@ final class FaultScript {
   boolean end() throws InterruptedException {
     isOver = true;
     if (thread != null) {
+      if (thread.isAlive() && !hasPrintedFailure) {
+        reportUnfinished();
+      }
       thread.interrupt();
       var _ = thread.join(END_MAX);
     }
     return hasFailed;
+  }
+
+  /// The author of a test must not believe that it has survived faults which it has not met.
+  private void reportUnfinished() {
+    int current = lines.getLineNumber();
+    long left = text.lines().skip(current).filter(it -> !ScriptRunner.words(it).isEmpty()).count();
+    if (left == 0) {
+      return;
+    }
+    String place = current == 0 ? "before the first line" : "during line " + current;
+    session
+        .report()
+        .console()
+        .err()
+        .printf(
+            "faults: the command ended %s of %s, so %d later %s not run%n",
+            place, file, left, left == 1 ? "line did" : "lines did");
   }
 
   /// A stream that writes whole lines to standard error, so that they do not mix with the

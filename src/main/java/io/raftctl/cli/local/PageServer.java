@@ -100,7 +100,7 @@ final class PageServer implements Routes, AutoCloseable {
 
   @Override
   public RouteResponse refusal(Refusal refusal) {
-    return HttpProblems.json(HttpProblems.of(refusal));
+    return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
   }
 
   private RouteResponse answer(RouteRequest request) {

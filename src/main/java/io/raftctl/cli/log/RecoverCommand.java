@@ -19,6 +19,7 @@ import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.offline.Survivor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,6 +150,17 @@ public final class RecoverCommand extends Subcommand {
       Path normal = path.toAbsolutePath().normalize();
       Path parent = normal.getParent();
       return parent == null ? normal : real(parent).resolve(normal.getFileName());
+    }
+  }
+
+  /// Creates the directory of a new cluster with the same revision and tokens.
+  public static void recoverWithRevision(Path source, NodeId id, Path target) throws IOException {
+    try (FileDisk disk = FileDisk.openForReading(source)) {
+      disk.lockAgainstNodes();
+      try (Survivor survivor = Survivor.open(disk, 0)) {
+        RestoreNotes notes = RestoreNotes.of(survivor, RestoreOptions.NONE);
+        recover(new Plan("", survivor, 0, id, derivedName(survivor), notes, false), target);
+      }
     }
   }
 

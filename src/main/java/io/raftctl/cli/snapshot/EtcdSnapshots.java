@@ -6,6 +6,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
+import io.raftctl.server.etcd.file.HeapRoom;
 import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.statemachine.session.SessionLimits;
@@ -91,7 +92,7 @@ public final class EtcdSnapshots {
         reader.sections(
             (number, section) -> {
               if (number == SnapshotFormat.STATE) {
-                keys[0] = KeySpaceFormat.read(section);
+                keys[0] = KeySpaceFormat.read(HeapRoom.checking(section));
               } else if (number == SnapshotFormat.TOKENS) {
                 users[0] = AccessFormat.read(new DataInputStream(section)).users();
               }

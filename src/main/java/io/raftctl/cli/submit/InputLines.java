@@ -1,5 +1,6 @@
 package io.raftctl.cli.submit;
 
+import io.raftctl.api.CommandSize;
 import io.raftctl.cli.terminal.TextInput;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A line ends at a line feed, a carriage return, both together, or the end of the stream. A line
 /// that is too long for every node is shortened, but remains too long, so it is refused.
 final class InputLines {
-  private static final int LINE_BYTES_MAX = 2 << 20;
+  private static final int LINE_BYTES_MAX = CommandSize.BYTES_MAX + 1;
 
   private final InputStream in;
   private long number;

@@ -2,6 +2,7 @@ package io.raftctl.cli.submit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
@@ -21,7 +22,7 @@ public final class InputValue {
   public static final String HELP = "; in a shell, - reads it from standard input.";
 
   /// More than any node takes.
-  private static final int BYTES_MAX = 2 << 20;
+  private static final int BYTES_MAX = CommandSize.BYTES_MAX + 1;
 
   private InputValue() {}
 

@@ -18,6 +18,7 @@ import io.raftctl.client.NodeClient;
 import io.raftctl.client.ResumingReader;
 import io.raftctl.client.store.logic.WatchCursor;
 import io.raftctl.client.store.logic.WatchCursor.Step;
+import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import java.io.BufferedReader;
@@ -161,8 +162,10 @@ public final class WatchFeed implements AutoCloseable {
       throw new ClusterException(error != null ? error : Problem.unavailable(reason, ""));
     }
     if (reply.getBoolean("canceled") && Gateway.number(reply, "compact_revision") == 0) {
-      throw new ClusterException(
-          EtcdRefusal.denied(reply.getString("cancel_reason", "the watch was refused")));
+      String reason = reply.getString("cancel_reason", "the watch was refused");
+      Problem refusal = EtcdRefusal.denied(reason);
+      boolean mayRepeat = reason.contains("code = Unauthenticated") && Tokens.logInAgain();
+      throw new ClusterException(mayRepeat ? refusal.withCode(ErrorCode.UNAVAILABLE) : refusal);
     }
     return reply;
   }

@@ -196,7 +196,9 @@ public final class StreamClient implements AutoCloseable {
 
   private void enqueue(Submitted request) {
     if (request.command().length > CommandSize.BYTES_MAX) {
-      request.done().accept(new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge()));
+      request
+          .done()
+          .accept(new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX)));
       return;
     }
     if (pending.incrementAndGet() > PENDING_MAX) {

@@ -67,7 +67,7 @@ final class Candidates {
   record Entry(Candidate candidate, long revision, Bytes value) {}
 
   <R extends Result> R execute(Request request, Class<R> type) throws InterruptedException {
-    return Blocking.await(store.execute(caller, request, type));
+    return Blocking.await(caller.step(now -> store.execute(now, request, type)));
   }
 
   /// Creates the key of a client, unless it exists.

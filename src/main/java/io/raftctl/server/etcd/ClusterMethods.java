@@ -69,7 +69,7 @@ public record ClusterMethods(
             _ -> MemberRemoveResponse.newBuilder().addAllMembers(members()).build()),
         change(
             ClusterGrpc.getMemberUpdateMethod(),
-            (update, now) -> notRunning(now.move(update.getID(), update.getPeerURLsList())),
+            (update, now) -> lasting(now.move(update.getID(), update.getPeerURLsList())),
             _ -> MemberUpdateResponse.newBuilder().addAllMembers(members()).build()),
         change(
             ClusterGrpc.getMemberPromoteMethod(),
@@ -109,7 +109,9 @@ public record ClusterMethods(
             .setName(known.name())
             .addAllClientURLs(known.clientUrls())
             .setIsLearner(isLearner);
-    Address address = served.addressOf(node);
+    // After an update, the log has the new address of this node before the node uses it.
+    String recorded = served.node().status().members().addresses().get(node);
+    Address address = recorded == null ? served.addressOf(node) : Address.parse(recorded);
     if (address != null) {
       member.addPeerURLs(scheme + "://" + address);
     }
@@ -168,10 +170,13 @@ public record ClusterMethods(
                 });
   }
 
-  /// @throws StatusRuntimeException if the member runs, and would keep its old address
-  private MemberRequest notRunning(MemberRequest move) {
+  /// @throws StatusRuntimeException if the member runs as `raftctl node`, which would enter its old
+  ///   address again
+  private MemberRequest lasting(MemberRequest move) {
     try {
-      service.requireNoMove(move);
+      if (attributes.hasOneAddress()) {
+        service.requireNoMove(move);
+      }
       return move;
     } catch (RequestException refusal) {
       throw EtcdError.MEMBER_RUNS.toException(

@@ -29,7 +29,6 @@ import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -72,9 +71,6 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
           try {
             return steps.call();
           } catch (RequestException problem) {
-            if (problem.refusal() == Refusal.OLD_PERMISSIONS) {
-              throw problem; // Its code tells clients to try again.
-            }
             caller.denials().accept(problem);
             Status status = GrpcProblems.encode(problem, Entrance.ETCD).getStatus();
             throw Candidates.error(status.getDescription());
@@ -165,7 +161,7 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
           while (!client.isReady()) {
             ready.acquire();
           }
-          caller.checkAgain();
+          Admission.checkRead(caller.current(), KeyRange.key(pair.key()));
           client.send(leaderAt(revision, pair));
         };
     return RpcMethod.single(

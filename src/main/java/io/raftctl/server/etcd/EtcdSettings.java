@@ -1,6 +1,8 @@
 package io.raftctl.server.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
+import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.store.keyspace.RequestRules;
@@ -12,6 +14,7 @@ import java.util.regex.Pattern;
 /// How a node serves clients of etcd.
 ///
 /// @param clients further ports for clients, besides the one for clients and nodes
+/// @param members further addresses on which the node serves other nodes, and clients too
 /// @param monitoring ports with metrics and the health of the node only
 /// @param attributes the name and the URLs that lists of members show. A URL with port 0 gets the
 ///   port of the listener at the same position in `clients`
@@ -23,10 +26,11 @@ import java.util.regex.Pattern;
 /// @param retention how much history the cluster keeps
 /// @param progressInterval how often idle watches report the newest revision, if their clients want
 ///   that
-/// @param loginLifetime as in [io.raftctl.service.Logins]
+/// @param certificatesNameUsers whether the common name of a certificate counts as a user
 /// @param learnersMax the most learners that clients of etcd may add
 public record EtcdSettings(
     List<Listener> clients,
+    List<Address> members,
     List<Listener> monitoring,
     MemberAttributes attributes,
     int operationsMax,
@@ -35,7 +39,8 @@ public record EtcdSettings(
     long historyBytes,
     Retention retention,
     Duration progressInterval,
-    Duration loginLifetime,
+    Logins.Lifetime loginLifetime,
+    boolean certificatesNameUsers,
     int learnersMax) {
   /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
   /// features by it.
@@ -43,9 +48,6 @@ public record EtcdSettings(
 
   /// The same for the whole cluster and for its files.
   public static final String CLUSTER_VERSION = "3.6.0";
-
-  /// The default limit of etcd for [#requestBytesMax].
-  public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   /// The settings of a node with one address for clients and nodes.
   public static final EtcdSettings DEFAULT = ofNode(0);
@@ -55,6 +57,7 @@ public record EtcdSettings(
 
   public EtcdSettings {
     clients = List.copyOf(clients);
+    members = List.copyOf(members);
     monitoring = List.copyOf(monitoring);
   }
 
@@ -63,14 +66,16 @@ public record EtcdSettings(
     return new EtcdSettings(
         List.of(),
         List.of(),
+        List.of(),
         MemberAttributes.NONE,
         RequestRules.OPERATIONS_MAX,
-        REQUEST_BYTES_MAX,
+        CommandSize.DEFAULT_BYTES_MAX,
         Long.MAX_VALUE,
         historyBytes,
         new Retention.Unlimited(),
         Duration.ofMinutes(10),
-        Duration.ofMinutes(5),
+        Logins.Lifetime.DEFAULT,
+        true,
         1);
   }
 

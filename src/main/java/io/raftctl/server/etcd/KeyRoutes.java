@@ -7,6 +7,7 @@ import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.ResponseBody;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
+import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
@@ -34,8 +35,9 @@ public record KeyRoutes(StoreService store) {
     boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
     requireKey(key, isPrefix);
     KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.key(key);
+    Runnable check = () -> Admission.checkRead(caller.current(), keys);
     if (Boolean.TRUE.equals(request.flag("watch"))) {
-      return KeyEvents.response(store, keys, request, caller);
+      return KeyEvents.response(store, keys, request, caller).whileAllowed(check);
     }
     if (request.query().containsKey("from")) {
       throw RequestException.invalid("'from' needs 'watch'");
@@ -44,7 +46,8 @@ public record KeyRoutes(StoreService store) {
     Request read = Request.Range.of(key.isEmpty() ? KeyRange.from(key.with(0)) : keys);
     List<KeyValue> found = execute(caller, read, Result.Range.class).pairs();
     if (isPrefix) {
-      return RouteResponse.inPieces(200, "application/x-ndjson", 0, target -> write(found, target));
+      return RouteResponse.inPieces(200, "application/x-ndjson", 0, target -> write(found, target))
+          .whileAllowed(check);
     }
     if (found.isEmpty()) {
       throw absent("PUT creates it");

@@ -4,18 +4,29 @@ import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
 import io.raftctl.api.NodeReport;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.Background;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.transport.grpc.RateLimitedLog;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 
 /// The names and client URLs of the members. Each member reports its own, and a member that does
 /// not answer keeps those of its last answer. Any thread may call.
 public final class KnownAttributes {
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  /// The interval of the questions while a member has never answered.
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
+
   private final ServedNode served;
   private final Peers peers;
   private final String scheme;
@@ -28,6 +39,30 @@ public final class KnownAttributes {
     this.served = served;
     this.peers = peers;
     this.scheme = scheme;
+  }
+
+  /// Takes the attributes from a file, and keeps it up to date from now on. So a node that restarts
+  /// still lists the URLs of a member that is down.
+  public void keepIn(Path directory, Background background, Consumer<String> log) {
+    AttributesFile file = new AttributesFile(directory, new RateLimitedLog(log));
+    reported.putAll(file.read());
+    keep(file, background);
+  }
+
+  private void keep(AttributesFile file, Background background) {
+    boolean knowsAll =
+        served.members().keySet().stream()
+            .allMatch(node -> node.equals(served.id()) || reported.containsKey(node));
+    background.after(
+        knowsAll && file.isWritten() ? INTERVAL : SHORT_INTERVAL,
+        () -> {
+          if (served.node().hasCaughtUp() && !hasOneAddress()) {
+            refresh();
+            reported.keySet().retainAll(served.members().keySet());
+            file.write(new TreeMap<>(reported));
+          }
+          keep(file, background);
+        });
   }
 
   /// Asks all members again. Unless [#hasOneAddress] is true, waits for members that have never
@@ -60,7 +95,7 @@ public final class KnownAttributes {
 
   /// Whether this node has one address for clients and nodes. If so, the same is assumed of members
   /// that have not answered.
-  private boolean hasOneAddress() {
+  boolean hasOneAddress() {
     return served.attributes().get().equals(MemberAttributes.NONE);
   }
 

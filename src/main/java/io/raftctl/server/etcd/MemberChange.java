@@ -82,10 +82,10 @@ final class MemberChange {
     return address;
   }
 
-  /// The other nodes know one address of a node, so there must be one URL.
+  /// The other nodes know one address of a node, so only the first URL counts.
   private static Address address(List<String> urls) {
     try {
-      URI url = URI.create(urls.size() == 1 ? urls.getFirst() : "");
+      URI url = URI.create(urls.isEmpty() ? "" : urls.getFirst());
       if (List.of("http", "https").contains(String.valueOf(url.getScheme()))) {
         return Address.parseNew(String.valueOf(url.getAuthority()));
       }

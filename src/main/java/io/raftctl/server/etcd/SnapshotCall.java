@@ -96,7 +96,7 @@ final class SnapshotCall extends OutputStream {
     } catch (InterruptedException e) {
       throw new InterruptedIOException("the client is gone");
     }
-    caller.checkAgain();
+    var _ = caller.current();
     client.send(reply(ByteString.copyFrom(piece, 0, length)));
     length = 0;
   }

@@ -63,6 +63,12 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
           List.of(reply(id, revision).setCreated(true).build());
       case WatchReply.Cancelled(long id, long revision) ->
           List.of(reply(id, revision).setCanceled(true).build());
+      case WatchReply.Revoked(long id, long revision) ->
+          List.of(
+              reply(id, revision)
+                  .setCanceled(true)
+                  .setCancelReason(text(WatchReply.Reason.DENIED))
+                  .build());
       case WatchReply.Compacted(long id, long oldest) -> // As in etcd, -1 stands for 0.
           List.of(
               reply(id, 0).setCanceled(true).setCompactRevision(oldest == 0 ? -1 : oldest).build());
@@ -79,6 +85,9 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
   private static String text(WatchReply.Reason reason) {
     return switch (reason) {
       case DENIED -> "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
+      case INVALID_LOGIN ->
+          "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
+      case NO_USER -> "rpc error: code = InvalidArgument desc = etcdserver: user name is empty";
       case NO_MEMORY ->
           "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch";
       case EMPTY_RANGE -> "mvcc: watcher range is empty";

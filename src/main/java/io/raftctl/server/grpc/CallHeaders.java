@@ -64,9 +64,11 @@ public final class CallHeaders {
             : null;
     boolean isLocal = address != null && address.isLoopbackAddress();
     byte[] user = headers.get(USER);
+    // As in etcd, the first of several tokens counts.
+    Iterable<String> tokens = headers.getAll(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION);
     return new Credentials(
         ShownCertificate.name(session),
-        Credentials.token(headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION)),
+        Credentials.token(tokens == null ? null : tokens.iterator().next()),
         false,
         session != null || isLocal,
         user == null ? null : new String(user, UTF_8),

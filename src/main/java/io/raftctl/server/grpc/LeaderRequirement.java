@@ -5,13 +5,12 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import java.time.Duration;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Serves clients that require a leader, as in etcd. While this node knows no leader, their calls
 /// are refused. Their streams end when it has known none for some time. The clients then ask
-/// another node. Only the thread that serves the sockets uses it.
+/// another node. Any thread may call.
 ///
 /// Until a node has caught up after its start, the calls wait for a leader instead. So watches
 /// outlast a restart of all members, as they do in etcd.
@@ -22,7 +21,7 @@ public final class LeaderRequirement {
   private static final int CHECKS_WITHOUT_LEADER_MAX = 3;
 
   private final Node node;
-  private final Set<ReplyStream<?>> streams = new HashSet<>();
+  private final Set<ReplyStream<?>> streams = ConcurrentHashMap.newKeySet();
   private int checksWithoutLeader;
 
   public LeaderRequirement(Node node, Background background) {
@@ -30,7 +29,7 @@ public final class LeaderRequirement {
     background.every(INTERVAL, this::endStreamsWithoutLeader);
   }
 
-  void check() {
+  public void check() {
     if (hasLostLeader()) {
       throw Refusal.NO_LEADER.exception();
     }
@@ -40,18 +39,20 @@ public final class LeaderRequirement {
     return node.hasCaughtUpOnce() && node.status().leader() == null;
   }
 
-  void add(ReplyStream<?> stream) {
+  public void add(ReplyStream<?> stream) {
     streams.add(stream);
   }
 
-  void remove(ReplyStream<?> stream) {
+  public void remove(ReplyStream<?> stream) {
     streams.remove(stream);
   }
 
   private void endStreamsWithoutLeader() {
     checksWithoutLeader = hasLostLeader() ? checksWithoutLeader + 1 : 0;
     if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
-      List.copyOf(streams).forEach(stream -> stream.end(Refusal.NO_LEADER.exception()));
+      for (ReplyStream<?> stream : streams) {
+        stream.end(Refusal.NO_LEADER.exception());
+      }
     }
   }
 }

@@ -121,8 +121,11 @@ public record RpcMethod<Q, A>(
 
   /// @throws io.raftctl.service.RequestException if the client may not call this method
   public Caller admit(AccessControl access, Credentials client, Entrance entrance) {
-    return role == null
-        ? access.admitWithoutUser(client, entrance)
+    if (role == null) {
+      return access.admitWithoutUser(client, entrance);
+    }
+    return entrance != Entrance.RAFTCTL && !descriptor.getType().clientSendsOneMessage()
+        ? access.admitStream(client, role, entrance)
         : access.admit(client, role, entrance);
   }
 

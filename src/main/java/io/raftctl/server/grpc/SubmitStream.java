@@ -72,7 +72,6 @@ final class SubmitStream implements RequestStream<CommandBatch> {
 
   private final CommandService commands;
   private final IoThread io;
-  private final Caller caller;
   private final ReplyStream<Object> responses;
 
   /// A small part of the budget, so that a client is not refused only because it sends fast.
@@ -88,6 +87,9 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   private volatile boolean ended;
 
   // The fields below are used by the I/O thread only.
+
+  /// The client, with its permissions at the arrival of the last batch.
+  private Caller caller;
 
   /// Requests of the last batch that the node does not have yet.
   private final Deque<CommandRequest> arrived = new ArrayDeque<>();
@@ -128,7 +130,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   public void onRequest(CommandBatch batch) {
     BatchMemory memory;
     try {
-      caller.checkAgain();
+      caller = caller.current();
       if (!caller.permissions().allow(ClientRole.WRITE)
           && !batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly)) {
         AccessControl.requireRole(caller.permissions(), ClientRole.WRITE); // This ends the stream.

@@ -96,26 +96,27 @@ public record AdminRoutes(
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
     // A client that waits for its first entry holds no memory meanwhile.
     if (from > served.node().status().commitIndex()) {
-      RouteResponse newest = shortLog(from, wait);
+      RouteResponse newest = shortLog(caller, from, wait);
       if (newest != null) {
         return newest;
       }
     }
     Blocking.await(caller.memory().awaitRead(LOG_BYTES));
-    return new RouteResponse(200, "application/x-ndjson", logLines(from, wait));
+    return new RouteResponse(200, "application/x-ndjson", logLines(caller, from, wait));
   }
 
   /// Null if the answer is long.
-  private @Nullable RouteResponse shortLog(long from, Duration wait) throws InterruptedException {
-    byte[] lines = logLines(from, wait);
+  private @Nullable RouteResponse shortLog(Caller caller, long from, Duration wait)
+      throws InterruptedException {
+    byte[] lines = logLines(caller, from, wait);
     return lines.length > Budget.SMALL_BYTES
         ? null
         : new RouteResponse(200, "application/x-ndjson", lines);
   }
 
-  private byte[] logLines(long from, Duration wait) throws InterruptedException {
+  private byte[] logLines(Caller caller, long from, Duration wait) throws InterruptedException {
     StringBuilder lines = new StringBuilder();
-    for (Entry entry : admin.log(from, wait)) {
+    for (Entry entry : admin.log(caller, from, wait)) {
       JsonObject line = EntryJson.of(entry, served.node().applied(entry.index()));
       lines.append(JsonWriter.string(line)).append('\n');
     }

@@ -52,9 +52,6 @@ import org.jspecify.annotations.Nullable;
 /// time, because the client would lose the answer if the connection closed while it sends.
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close that fails ends the connection.
 final class HttpConnection extends ChannelDuplexHandler {
-  /// Enough for the largest legal command with every byte escaped in JSON, and some reserve.
-  static final int BODY_BYTES_MAX = (6 << 20) + (64 << 10);
-
   private static final int LINE_BYTES_MAX = 4096;
   private static final int HEAD_BYTES_MAX = 16_384;
   private static final int CHUNK_BYTES_MAX = 8192;
@@ -173,7 +170,7 @@ final class HttpConnection extends ChannelDuplexHandler {
       refuse(ctx, Routes.Refusal.MALFORMED, false);
     } else if (isEncoded(request)) {
       refuse(ctx, Routes.Refusal.ENCODED, false);
-    } else if (HttpUtil.getContentLength(request, 0L) > BODY_BYTES_MAX) {
+    } else if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax(routes.commandBytesMax())) {
       refuse(ctx, Routes.Refusal.TOO_LARGE, restFollows);
     } else {
       admit(ctx, request, restFollows);
@@ -207,13 +204,22 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
+  /// Enough for the largest legal command with its escapes in JSON, and some reserve.
+  static int bodyBytesMax(int commandBytesMax) {
+    return 4 * commandBytesMax + (64 << 10);
+  }
+
   /// Lets the body have this many bytes, if the budget has room. A body that announces its length
   /// gets all its memory at once, so that uploads do not each hold a part and all fail.
   private boolean makeRoom(long bytes) {
     if (bytes <= body.length) {
       return true;
     }
-    int size = (int) Math.min(Math.max(bytes, 2L * body.length), Math.max(bytes, BODY_BYTES_MAX));
+    int size =
+        (int)
+            Math.min(
+                Math.max(bytes, 2L * body.length),
+                Math.max(bytes, bodyBytesMax(routes.commandBytesMax())));
     boolean hasRoom = tryTake(Share.REQUESTS, size - body.length);
     if (hasRoom) {
       body = Arrays.copyOf(body, size);
@@ -236,7 +242,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     ByteBuf bytes = content.content();
     int count = bytes.readableBytes();
     boolean isLast = content instanceof LastHttpContent;
-    if (bodyBytes + count > BODY_BYTES_MAX) {
+    if (bodyBytes + count > bodyBytesMax(routes.commandBytesMax())) {
       refuse(ctx, Routes.Refusal.TOO_LARGE, !isLast);
     } else if (!makeRoom(bodyBytes + count)) {
       refuse(ctx, Routes.Refusal.BUSY, !isLast);

@@ -44,14 +44,14 @@ public final class HttpProblems {
   }
 
   /// The problem of a request that was not read completely.
-  public static RequestException of(Routes.Refusal refusal) {
+  public static RequestException of(Routes.Refusal refusal, int commandBytesMax) {
     return switch (refusal) {
       case MALFORMED ->
           RequestException.invalid(
               "this is not HTTP/1.1, its URL or header is too long, or its URL is not"
                   + " percent-encoded UTF-8");
       case ENCODED -> RequestException.invalid("unknown transfer encoding; use 'chunked'");
-      case TOO_LARGE -> new RequestException(Problem.tooLarge());
+      case TOO_LARGE -> new RequestException(Problem.tooLarge(commandBytesMax));
       case BUSY ->
           new RequestException(
               ErrorCode.UNAVAILABLE,

@@ -13,7 +13,9 @@ import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
@@ -25,6 +27,10 @@ final class RequestClient {
 
   /// The user for whom a node passes on a request, in hexadecimal digits.
   private static final String USER = "Raftctl-User";
+
+  /// The gateway of etcd passes headers that begin with `Grpc-Metadata-` on as metadata.
+  private static final List<String> TOKEN_HEADERS =
+      List.of("Grpc-Metadata-Token", "Authorization", "Grpc-Metadata-Authorization");
 
   private static final Pattern PORT = Pattern.compile(":([0-9]+)$");
 
@@ -44,7 +50,13 @@ final class RequestClient {
     InetAddress address =
         connection.remoteAddress() instanceof InetSocketAddress peer ? peer.getAddress() : null;
     boolean isLocal = address != null && address.isLoopbackAddress();
-    String token = Credentials.token(headers.get(HttpHeaderNames.AUTHORIZATION));
+    String token =
+        Credentials.token(
+            TOKEN_HEADERS.stream()
+                .map(headers::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null));
     return new Credentials(
         ShownCertificate.name(session),
         token == null ? cookie(headers) : token,

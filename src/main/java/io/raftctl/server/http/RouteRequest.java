@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param provenance the origin of the request
 /// @param client the credentials of the client
 /// @param headers those of [#HEADERS] that are given
-/// @param body at most [HttpConnection#BODY_BYTES_MAX] bytes; never changed
+/// @param body at most [HttpConnection#bodyBytesMax] bytes; never changed
 /// @param onDisconnect takes an action that runs if the client closes the connection before it has
 ///   the whole answer. Used only for answers that may take very long, because a client that closes
 ///   only its sending side then gets no answer
@@ -45,7 +45,7 @@ public record RouteRequest(
     RequestMemory memory) {
   /// The request headers that are passed on to the routes.
   private static final List<String> HEADERS =
-      List.of("If-Match", "If-None-Match", "Last-Event-ID", "Prefer");
+      List.of("If-Match", "If-None-Match", "Last-Event-ID", "Prefer", "Grpc-Metadata-Hasleader");
 
   /// Decodes the path strictly: two keys of the store must not become the same one.
   ///

@@ -68,14 +68,11 @@ public record RouteResponse(
     return new RouteResponse(status, contentType, body, more, stream, memory);
   }
 
-  /// Decides whether the client may still have the body.
-  interface Check {
-    void run() throws RequestException;
-  }
-
   /// The same response. If its body is streamed, the body ends early once the client loses its
   /// permission, for example because its token is revoked.
-  RouteResponse whileAllowed(Check check) {
+  ///
+  /// @param check throws a [RequestException] then
+  public RouteResponse whileAllowed(Runnable check) {
     Stream whole = stream;
     return whole == null
         ? this
@@ -83,7 +80,7 @@ public record RouteResponse(
             status, contentType, body, headers, new CheckedStream(whole, check), memory);
   }
 
-  private record CheckedStream(Stream whole, Check check) implements Stream {
+  private record CheckedStream(Stream whole, Runnable check) implements Stream {
     @Override
     public void writeTo(OutputStream target) throws IOException {
       whole.writeTo(

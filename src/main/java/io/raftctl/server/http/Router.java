@@ -25,6 +25,7 @@ public final class Router implements Routes {
   private final RequestReports reports;
   private final Supplier<List<String>> hosts;
   private final Route unknown;
+  private final int commandBytesMax;
 
   /// @param table its last route takes the requests that no other one does
   /// @param hosts the hosts of the nodes, whose pages are not foreign ([RequestOrigin])
@@ -32,7 +33,9 @@ public final class Router implements Routes {
       List<Route> table,
       AccessControl access,
       Supplier<List<String>> hosts,
-      RequestReports reports) {
+      RequestReports reports,
+      int commandBytesMax) {
+    this.commandBytesMax = commandBytesMax;
     this.reports = reports;
     this.access = access;
     this.hosts = hosts;
@@ -66,16 +69,21 @@ public final class Router implements Routes {
         route.traits().contains(Route.Trait.STORE) ? Entrance.HTTP : Entrance.RAFTCTL;
     ClientRole role = route.role();
     if (role == null) {
-      return new Caller(entrance, Permissions.NONE, () -> {});
+      return new Caller(entrance, Permissions.NONE);
     }
     if (route.traits().contains(Route.Trait.WITHOUT_USER)) {
       return access.admitWithoutUser(request.client(), entrance);
     }
     Caller caller = access.admit(request.client(), role, entrance);
+    checkKeys(route, caller);
+    return caller;
+  }
+
+  /// A route that shows only some keys checks them itself.
+  private static void checkKeys(Route route, Caller caller) {
     if (route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)) {
       Admission.checkAllKeys(caller);
     }
-    return caller;
   }
 
   @Override
@@ -104,10 +112,11 @@ public final class Router implements Routes {
         call(route, request, caller)
             .thenApply(
                 answer -> {
+                  Runnable check = () -> checkKeys(route, caller.current());
                   if (route.traits().contains(Route.Trait.WAITS)) {
-                    caller.checkAgain();
+                    check.run();
                   }
-                  return ended(report, answer.whileAllowed(caller::checkAgain), null);
+                  return ended(report, answer.whileAllowed(check), null);
                 })
             .exceptionally(
                 failure -> ended(report, problem(route, RequestException.of(failure)), failure))
@@ -151,7 +160,12 @@ public final class Router implements Routes {
   }
 
   @Override
+  public int commandBytesMax() {
+    return commandBytesMax;
+  }
+
+  @Override
   public RouteResponse refusal(Refusal refusal) {
-    return problem(unknown, HttpProblems.of(refusal));
+    return problem(unknown, HttpProblems.of(refusal, commandBytesMax));
   }
 }

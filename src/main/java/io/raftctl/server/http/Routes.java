@@ -1,5 +1,6 @@
 package io.raftctl.server.http;
 
+import io.raftctl.api.CommandSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,11 @@ public interface Routes {
   /// The refusal of a request whose body has not been read; null if the body is wanted.
   default @Nullable RouteResponse refuseHead(RouteRequest head) {
     return null;
+  }
+
+  /// The largest command that a request may carry.
+  default int commandBytesMax() {
+    return CommandSize.DEFAULT_BYTES_MAX;
   }
 
   /// The answer to a request that was not read completely.

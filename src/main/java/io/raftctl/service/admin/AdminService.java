@@ -12,6 +12,7 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.service.Blocking;
+import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.Link;
 import java.time.Duration;
@@ -114,10 +115,11 @@ public record AdminService(ServedNode served, Peers peers) {
   /// Committed entries from an index on, about a megabyte at most.
   ///
   /// @param wait how long to wait until that entry is applied
-  public List<Entry> log(long from, Duration wait) throws InterruptedException {
+  public List<Entry> log(Caller caller, long from, Duration wait) throws InterruptedException {
     Node node = served.node();
     long deadline = System.nanoTime() + wait.toNanos();
-    while (node.status().appliedIndex() < from && System.nanoTime() < deadline) {
+    while ((node.status().appliedIndex() < from || !node.hasCaughtUpOnce())
+        && System.nanoTime() < deadline) {
       Thread.sleep(LOG_POLL_MILLIS);
     }
     NodeStatus now = node.status();
@@ -133,12 +135,26 @@ public record AdminService(ServedNode served, Peers peers) {
     long last =
         wait.isPositive() && from <= now.appliedIndex() ? now.appliedIndex() : Long.MAX_VALUE;
     try {
-      return node.committed(from).stream().filter(entry -> entry.index() <= last).toList();
+      List<Entry> entries = node.committed(from);
+      if (!entries.isEmpty()) {
+        requireKnownUsers(caller);
+      }
+      return entries.stream().filter(entry -> entry.index() <= last).toList();
     } catch (DamagedEntryException e) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE,
           "the disk of node %s has lost entry %d".formatted(served.id(), e.entry().index()),
           "ask another node, or try again after the repair");
+    }
+  }
+
+  /// Refuses to show entries to a client without an identity until this node has caught up after
+  /// its start. Auth may have been enabled while the node was down.
+  public void requireKnownUsers(Caller caller) {
+    if (caller.permissions().needAuthOff()
+        && served.store() != null
+        && !served.node().hasCaughtUpOnce()) {
+      throw RequestException.notCaughtUp();
     }
   }
 

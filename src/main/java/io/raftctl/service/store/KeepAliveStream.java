@@ -1,8 +1,6 @@
 package io.raftctl.service.store;
 
-import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
-import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,7 +11,6 @@ import java.util.function.LongFunction;
 /// in the order of the requests. While the client does not read its replies, no more requests are
 /// taken. The stream ends if a renewal fails, also because the client has lost its permission.
 final class KeepAliveStream implements RequestStream<Long> {
-  private final Caller caller;
   private final LongFunction<CompletableFuture<LeaseService.State>> renewal;
   private final ReplyStream<LeaseService.State> client;
 
@@ -28,24 +25,16 @@ final class KeepAliveStream implements RequestStream<Long> {
   private boolean isClientDone;
 
   KeepAliveStream(
-      Caller caller,
       LongFunction<CompletableFuture<LeaseService.State>> renewal,
       ReplyStream<LeaseService.State> client) {
-    this.caller = caller;
     this.renewal = renewal;
     this.client = client;
   }
 
   @Override
   public synchronized void onRequest(Long lease) {
-    CompletableFuture<LeaseService.State> reply;
-    try {
-      caller.checkAgain();
-      reply = renewal.apply(lease);
-      isRequested = false;
-    } catch (RequestException refusal) {
-      reply = CompletableFuture.failedFuture(refusal);
-    }
+    CompletableFuture<LeaseService.State> reply = renewal.apply(lease);
+    isRequested = false;
     pending.addLast(reply);
     var _ = reply.whenComplete((_, _) -> sendReplies());
     onReady();

@@ -88,7 +88,7 @@ public final class LeaseService {
   /// A stream that renews the lease of each request.
   public RequestStream<Long> keepAlive(Caller caller, ReplyStream<State> client) {
     admission.checkVoter(caller);
-    return new KeepAliveStream(caller, id -> renew(caller, id), client);
+    return new KeepAliveStream(id -> caller.renewing().step(now -> renew(now, id)), client);
   }
 
   public CompletableFuture<State> timeToLive(Caller caller, long id, boolean withKeys) {

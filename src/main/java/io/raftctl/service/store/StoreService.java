@@ -122,6 +122,11 @@ public final class StoreService implements AutoCloseable {
     return store.keysOrNone();
   }
 
+  /// The size that etcd's status and metrics show. It is never 0, because tools divide by it.
+  public long shownBytes() {
+    return Math.max(1, localKeys().bytes());
+  }
+
   /// Reads linearizably, or writes.
   ///
   /// @param type the type of the result of this request

@@ -16,6 +16,8 @@ public sealed interface WatchReply {
 
   enum Reason {
     DENIED,
+    INVALID_LOGIN,
+    NO_USER,
     EMPTY_RANGE,
     DUPLICATE_ID,
     NO_MEMORY
@@ -32,6 +34,9 @@ public sealed interface WatchReply {
 
   /// A watch has ended at its client's request.
   record Cancelled(long id, long revision) implements WatchReply {}
+
+  /// A watch has ended, because its client may no longer read its keys.
+  record Revoked(long id, long revision) implements WatchReply {}
 
   /// A watch has ended, because its next event is no longer in the history.
   ///

@@ -1,6 +1,5 @@
 package io.raftctl.service.store;
 
-import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Refusal;
@@ -89,6 +88,8 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// The ids of the watches that have sent events since the last progress report.
   private final Set<Long> active = new TreeSet<>();
 
+  private final WatchAccess access;
+
   private long nextId;
 
   private boolean progressRequested;
@@ -112,6 +113,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     this.notifier = notifier;
     this.client = client;
     this.caller = caller;
+    this.access = new WatchAccess(caller);
     this.turns = new RepeatedTask(background, this::turn, () -> Duration.ZERO);
     this.onReported = turns::request;
   }
@@ -255,24 +257,25 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private void answer(Arrival arrival) {
     switch (arrival.request) {
       case WatchRequest.Create wanted -> create(wanted, arrival.newest);
-      case WatchRequest.Cancel(long id) -> cancel(id);
+      case WatchRequest.Cancel(long id) ->
+          cancel(id, new WatchReply.Cancelled(id, store.keysOrNone().revision()));
       case WatchRequest.Progress _ -> progressRequested = true;
       case WatchRequest.Unknown _ -> {}
     }
   }
 
   private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
-    caller.checkAgain();
-    if (!Admission.mayRead(caller, wanted.keys())) {
-      caller.denials().accept(Refusal.PERMISSION_DENIED.exception());
-      refuse(WatchReply.Reason.DENIED);
+    // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
+    long now = newest == null ? store.keysOrNone().revision() : newest.join();
+    WatchReply.Reason denial = access.refusal(wanted.keys());
+    if (denial != null) {
+      refuse(denial);
     } else if (wanted.keys().isEmpty()) {
       refuse(WatchReply.Reason.EMPTY_RANGE);
     } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
       refuse(WatchReply.Reason.DUPLICATE_ID);
     } else {
-      // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
-      begin(wanted, newest == null ? store.keysOrNone().revision() : newest.join());
+      begin(wanted, now);
     }
   }
 
@@ -293,6 +296,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
         new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);
     watches.put(watch.id(), watch);
     usedIds.put(watch.id(), memory);
+    access.created(watch.id());
     client.send(new WatchReply.Created(watch.id(), now));
     if (from < 0) {
       cancelCompacted(watch);
@@ -315,7 +319,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     return nextId++;
   }
 
-  private void cancel(long id) {
+  private void cancel(long id, WatchReply reply) {
     KeyWatch watch = watches.remove(id);
     if (watch != null) {
       notifier.remove(watch.keys(), watch);
@@ -324,15 +328,25 @@ final class WatchStream implements RequestStream<WatchRequest> {
     if (memory != null) {
       memory.close();
       active.remove(id);
-      client.send(new WatchReply.Cancelled(id, store.keysOrNone().revision()));
+      access.ended(id);
+      client.send(reply);
+    }
+  }
+
+  private void cancelRevoked() {
+    for (KeyWatch watch : access.revoked(watches.values())) {
+      cancel(watch.id(), new WatchReply.Revoked(watch.id(), store.keysOrNone().revision()));
     }
   }
 
   private void sendEvents(KeyWatch watch) {
     try {
       KeyWatch.Batch batch = watch.read(notifier::keysFor, replyBytesMax.getAsLong());
-      if (!batch.events().isEmpty()) {
-        caller.checkAgain();
+      if (batch.events().isEmpty()) {
+        return;
+      }
+      cancelRevoked(); // After the read, so that no event is newer than the permissions.
+      if (watches.containsKey(watch.id())) {
         active.add(watch.id());
         send(watch, batch);
       }
@@ -369,7 +383,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// @param revision all events up to it are sent
   /// @param forAll whether watches that had events lately get a report too
   private void reportProgress(long revision, boolean forAll) {
-    caller.checkAgain();
+    cancelRevoked();
     if (progressRequested) {
       answerProgressRequest(revision);
     }

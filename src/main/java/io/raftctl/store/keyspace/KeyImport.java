@@ -3,6 +3,8 @@ package io.raftctl.store.keyspace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.pcollections.TreePMap;
 
 /// Builds a key space from the changes that another store has recorded, with their revisions.
@@ -81,6 +83,17 @@ public final class KeyImport {
     }
     before = pairs;
     changed = next;
+  }
+
+  /// The leases to which keys are attached, and which were not added.
+  public Set<Long> missingLeases() {
+    Set<Long> missing = new TreeSet<>();
+    for (KeyValue pair : pairs.in(KeyRange.ALL)) {
+      if (pair.lease() != 0 && !leases.containsKey(pair.lease())) {
+        missing.add(pair.lease());
+      }
+    }
+    return missing;
   }
 
   /// The key space, whose history stays until it is compacted.

@@ -15,19 +15,31 @@ public final class KeySet {
   public static final KeySet ALL = of(List.of(KeyRange.ALL));
   public static final KeySet NONE = of(List.of());
 
-  /// The first key of each part, and the end after its last key; empty if it has no end. The parts
-  /// do not touch.
-  private final TreeMap<Bytes, Bytes> parts = new TreeMap<>();
+  /// The sets that this one unites. Each has the first key of each of its parts, and the end after
+  /// the last key; empty if the part has no end. The parts of one set do not touch.
+  private final List<TreeMap<Bytes, Bytes>> sets;
 
-  private KeySet() {}
+  private final boolean isAll;
 
-  public static KeySet of(Collection<KeyRange> ranges) {
-    KeySet set = new KeySet();
-    ranges.stream().sorted(Comparator.comparing(KeyRange::start)).forEach(set::append);
-    return set;
+  private KeySet(List<TreeMap<Bytes, Bytes>> sets) {
+    this.sets = sets;
+    this.isAll = covers(KeyRange.ALL);
   }
 
-  private void append(KeyRange range) {
+  public static KeySet of(Collection<KeyRange> ranges) {
+    TreeMap<Bytes, Bytes> parts = new TreeMap<>();
+    ranges.stream()
+        .sorted(Comparator.comparing(KeyRange::start))
+        .forEach(range -> append(parts, range));
+    return new KeySet(List.of(parts));
+  }
+
+  /// It does not copy the ranges of the sets.
+  public static KeySet union(List<KeySet> all) {
+    return new KeySet(all.stream().flatMap(set -> set.sets.stream()).toList());
+  }
+
+  private static void append(TreeMap<Bytes, Bytes> parts, KeyRange range) {
     // Etcd has no empty key, so its ranges of all keys begin with the zero byte.
     Bytes start = range.start().equals(LOWEST) ? Bytes.EMPTY : range.start();
     Bytes end = endOf(range);
@@ -50,21 +62,27 @@ public final class KeySet {
     return end.isEmpty() || (!other.isEmpty() && other.compareTo(end) <= 0);
   }
 
-  /// The end of the part with this key; null if the set lacks the key.
+  /// The end of a part with this key; null if the set lacks the key.
   private @Nullable Bytes endAfter(Bytes key) {
-    Map.Entry<Bytes, Bytes> part = parts.floorEntry(key);
-    return part != null && (part.getValue().isEmpty() || key.compareTo(part.getValue()) < 0)
-        ? part.getValue()
-        : null;
+    for (TreeMap<Bytes, Bytes> parts : sets) {
+      Map.Entry<Bytes, Bytes> part = parts.floorEntry(key);
+      if (part != null && (part.getValue().isEmpty() || key.compareTo(part.getValue()) < 0)) {
+        return part.getValue();
+      }
+    }
+    return null;
   }
 
   public boolean isAll() {
-    return Bytes.EMPTY.equals(parts.get(Bytes.EMPTY));
+    return isAll;
   }
 
   public boolean covers(KeyRange range) {
     Bytes end = endAfter(range.start());
-    return end != null && (range.isSingleKey() || reaches(end, endOf(range)));
+    while (end != null && !range.isSingleKey() && !reaches(end, endOf(range))) {
+      end = endAfter(end);
+    }
+    return end != null;
   }
 
   /// Takes one step for each part, however many keys there are.
@@ -81,11 +99,11 @@ public final class KeySet {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof KeySet that && parts.equals(that.parts);
+    return other instanceof KeySet that && sets.equals(that.sets);
   }
 
   @Override
   public int hashCode() {
-    return parts.hashCode();
+    return sets.hashCode();
   }
 }

@@ -118,6 +118,9 @@ class AuthEndToEndTest {
       assertThat(run.err()).hasLineCount(1);
     }
     own("get app/c --user ann:open").assertExit(2);
+    Files.writeString(folder.resolve("late"), "\nopen\n");
+    assertThat(own("get app/c --user ann --password-file late").err())
+        .contains("the first line of late is empty");
     assertThat(own("log --all" + root).out())
         .contains("user grant-role ann app")
         .doesNotContain("$2a$");
@@ -161,11 +164,12 @@ class AuthEndToEndTest {
     members.launch(1);
     Await.until("it is live", () -> status(members.client(1), "/livez", "").equals("200"));
 
-    for (String path : List.of("/v1/status", "/v1/log", "/v1/snapshot", "/kv/other", "/metrics")) {
+    for (String path : List.of("/v1/status", "/v1/log", "/v1/snapshot", "/kv/other")) {
       assertThat(status(members.client(1), path, "")).as(path).isEqualTo("403");
     }
     assertThat(status(members.peer(1), "/kv/other", "")).isEqualTo("403");
     assertThat(status(members.metrics(1), "/metrics", "")).isEqualTo("200");
+    assertThat(status(members.client(1), "/metrics", "")).isEqualTo("200");
     assertThat(members.ctl(members.client(1), ROOT + "endpoint status")).contains("no leader");
   }
 
@@ -278,5 +282,24 @@ class AuthEndToEndTest {
 
     assertRulesHold();
     assertThat(members.log(1)).doesNotContain("refuse");
+  }
+
+  @Test
+  void nodeThatMissedTheFirstUserShowsNoEntriesUntilItHasCaughtUp() throws Exception {
+    members.start(1, 2, 3);
+    members.ctl("put secret 1");
+    members.kill(3);
+    String others = members.client(1) + "," + members.client(2);
+    Await.until("two members write", () -> members.tryCtl(others, "put a 1").exit() == 0);
+    members.ctl(others, "user add root:secret");
+    members.ctl(others, "auth enable");
+    members.close();
+    members.launch(3);
+    Await.until("it is live", () -> status(members.client(3), "/livez", "").equals("200"));
+
+    assertThat(status(members.client(3), "/v1/events", "")).isEqualTo("503");
+    members.start(1, 2);
+    members.awaitLog(3, "ready to serve");
+    assertThat(status(members.client(3), "/v1/log", "")).isEqualTo("403");
   }
 }

@@ -55,7 +55,42 @@ class ConfigFileTest {
     assertThat(settings.data()).isEqualTo(folder.resolve("infra.etcd/member"));
     assertThat(settings.etcd().progressInterval()).isEqualTo(Duration.ofSeconds(5));
     assertThat(log)
-        .containsExactly("etcd.yml, line 7: colour is ignored, because etcd has no such setting");
+        .containsExactly(
+            "etcd.yml, line 7: colour is ignored, because etcd has no such setting",
+            "etcd.yml, line 5: log-outputs is ignored, because it has no effect in raftctl");
+  }
+
+  @Test
+  void fileIsReadAsEtcdReadsIt() throws Exception {
+    String text =
+        """
+        common: &tls
+          client-cert-auth: no
+          auto-tls: Off
+        name: first
+        Name: last
+        proxy: off
+        quota-backend-bytes: 8e9
+        listen-client-urls: http://127.0.0.1:2379,http://127.0.0.2:2379
+        listen-peer-urls: http://127.0.0.1:2380,http://127.0.0.2:2380
+        initial-advertise-peer-urls: http://127.0.0.2:2380
+        socket-options:
+          reuse-port: true
+        client-transport-security:
+          <<: *tls
+        ---
+        name: second document
+        """;
+    FlagValues values = values(text, "UTF-8");
+    NodeSettings settings = FlagSettings.of(values, folder, log::add);
+
+    assertThat(values.text("auto-tls", "")).isEqualTo("Off");
+    assertThat(settings.id().value()).isEqualTo("last");
+    assertThat(settings.etcd().quotaBytes()).isEqualTo(8_000_000_000L);
+    assertThat(settings.listen()).hasToString("127.0.0.2:2380");
+    assertThat(settings.etcd().members()).singleElement().hasToString("127.0.0.1:2380");
+    assertThat(settings.etcd().attributes().clientUrls()).containsExactly("http://localhost:2379");
+    assertThat(values("# only a comment", "UTF-8").has("name")).isFalse();
   }
 
   @ParameterizedTest
@@ -63,14 +98,12 @@ class ConfigFileTest {
       delimiter = '|',
       value = {
         "name: a/election-timeout: soon | line 2: election-timeout: 'soon' is not a whole number",
-        "name: a/name: b                | line 2: name is given twice",
         "name: a/  data-dir: b          | line 2: mapping values are not allowed",
         "name:/  first: a               | line 2: expected a single value",
         "ETCD_NAME=a                    | line 1: expected lines of the form",
         "name: &a [*a]                  | line 1: expected a single value",
-        "peer-transport-security:/  allowed-cn: a | does not support etcd.yml, line 2:"
-            + " allowed-cn=a",
-        "'# only a comment'             | etcd.yml has no settings",
+        "name: a/proxy: on              | does not support etcd.yml, line 2: proxy=on",
+        "&a {<<: *a}                    | line 1: expected lines of the form",
       })
   void wrongFileGetsItsLineAndCause(String lines, String message) {
     assertThatThrownBy(

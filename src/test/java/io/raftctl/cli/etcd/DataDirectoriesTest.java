@@ -63,7 +63,7 @@ class DataDirectoriesTest {
             "listen-client-urls", "http://127.0.0.1:0",
             "advertise-client-urls", "http://127.0.0.1:0")
         .forEach((flag, value) -> flags.put(flag, new FlagValues.Setting("--" + flag, value)));
-    return FlagSettings.of(new FlagValues(flags), folder, log::add);
+    return FlagSettings.of(new FlagValues(flags, _ -> {}), folder, log::add);
   }
 
   private static String value(NodeSettings settings) throws Exception {

@@ -10,7 +10,9 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Programs;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -110,14 +112,7 @@ class EtcdFlagsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--discovery=http://x",
-        "-enable-v2",
-        "--proxy=on",
-        "--auto-tls",
-        "--enable-grpc-gateway=false"
-      })
+  @ValueSource(strings = {"--discovery=http://x", "--proxy=on", "--host-whitelist=a"})
   void flagThatCannotBeHonouredIsRefused(String flag) {
     Run run = run(Map.of(), "etcd", flag);
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
@@ -130,20 +125,17 @@ class EtcdFlagsTest {
       value = {
         "--nonsense=1                 | unknown option '--nonsense=1'",
         "grpc-proxy                   | unexpected argument 'grpc-proxy'",
-        "--listen-peer-urls=unix://a  | is a Unix socket, which is not supported; use http://",
         "--listen-peer-urls=10.0.0.1:1| is not a URL, such as http://10.0.0.1:2380",
         "--listen-client-urls=http://127.0.0.1:1| needs --advertise-client-urls",
         "--listen-client-urls=https://127.0.0.1:1 --advertise-client-urls=https://a:1"
             + " | need --cert-file",
-        "--client-cert-auth           | needs --trusted-ca-file",
+        "--listen-metrics-urls=https://127.0.0.1:1 --client-cert-auth | needs --trusted-ca-file",
         "--election-timeout=400       | must be at least 5 times --heartbeat-interval (100)",
-        "--max-request-bytes=5000000  | is not a whole number from 1 to 4194304",
+        "--max-request-bytes=1.5      | '1.5' is not a whole number",
         "--auto-compaction-mode=x     | 'x' is not periodic or revision",
-        "--auto-compaction-retention=x| 'x' is not a time of a second or more",
-        "--auto-compaction-mode=revision --auto-compaction-retention=1h | not a number of"
-            + " revisions",
+        "--auto-compaction-retention=x| 'x' is not a time, such as 72h",
         "--name=b --initial-cluster=a=http://127.0.0.1:2380 | must have b=http://localhost:2380",
-        "--name=b! | 'b!' is not a node id",
+        "--auth-token=jwt,ttl=soon    | 'soon' is not a time",
         "--initial-cluster=a          | 'a' is not NAME=URL",
         "--initial-cluster-state=old  | 'old' is not new or existing",
         "--initial-cluster-state=existing | names no other member",
@@ -175,17 +167,51 @@ class EtcdFlagsTest {
     assertThat(run(Map.of(), "etcd", "-version").out()).startsWith("etcd Version: 3.6.5\n");
   }
 
-  /// The help of the real etcd lists most of its flags.
   @Test
-  void eachFlagOfEtcdIsKnown() throws Exception {
-    ProcessRun help = Order.of(Path.of("/"), Etcd.program("etcd").toString(), "--help").run();
-    List<String> flags =
-        Pattern.compile("(?m)^  --([a-z0-9-]+)")
+  void ignoredSettingsGetALineEach() throws Exception {
+    List<String> log = new ArrayList<>();
+    Map<String, String> env =
+        Map.of(
+            "ETCD_ENABLE_V2", "true",
+            "ETCD_DISCOVERY_PASSWORD", "secret",
+            "ETCD_PROXY", "off",
+            "ETCD_VERSION", "v3.5.16");
+
+    assertThat(FLAGS.values(env, Path.of(""), log::add).isOn("version")).isFalse();
+    assertThat(log)
+        .containsExactly(
+            "ETCD_DISCOVERY_PASSWORD is ignored, because it has no effect in raftctl",
+            "ETCD_ENABLE_V2 is ignored, because it has no effect in raftctl");
+    assertThat(FLAGS.unknownVariables(env)).containsExactly("ETCD_VERSION");
+  }
+
+  @Test
+  void tableHasEachFlagInTheHelpOfDebiansEtcd() throws Exception {
+    assertKnown(Etcd.program("etcd"));
+  }
+
+  @Test
+  void tableHasEachFlagInTheHelpOfRelease35() throws Exception {
+    assertKnown(Programs.of("etcd-3.5", "etcd"));
+  }
+
+  /// The help shows the default of most flags, and so which ones are switches.
+  private static void assertKnown(Path etcd) throws Exception {
+    ProcessRun help = Order.of(Path.of("/"), etcd.toString(), "--help").run();
+    List<MatchResult> flags =
+        Pattern.compile("(?m)^  --([a-z0-9-]+)(?: '(.*?)')?")
             .matcher(help.out() + help.err())
             .results()
-            .map((MatchResult match) -> "-" + match.group(1) + "=x")
             .toList();
     assertThat(flags).hasSizeGreaterThan(70);
-    assertThat(FLAGS.normalized(flags)).allMatch(flag -> flag.startsWith("--"));
+    assertThat(EtcdFlags.TABLE.keySet())
+        .containsAll(flags.stream().map(it -> it.group(1)).toList());
+    for (MatchResult flag : flags) {
+      if (flag.group(2) != null) {
+        assertThat(EtcdFlags.TABLE.get(flag.group(1)).isSwitch())
+            .as(flag.group())
+            .isEqualTo(flag.group(2).matches("true|false"));
+      }
+    }
   }
 }

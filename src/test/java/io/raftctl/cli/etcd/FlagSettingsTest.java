@@ -10,10 +10,14 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
+import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
+import io.raftctl.service.Logins;
 import io.raftctl.service.store.Retention;
+import io.raftctl.testing.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FlagSettingsTest {
   @TempDir private Path folder;
+  private final List<String> log = new ArrayList<>();
 
   /// @param given names and values of flags, in turn
   private NodeSettings settings(String... given) throws ClusterException {
@@ -29,7 +34,7 @@ class FlagSettingsTest {
     for (int i = 0; i < given.length; i += 2) {
       flags.put(given[i], new FlagValues.Setting("--" + given[i], given[i + 1]));
     }
-    return FlagSettings.of(new FlagValues(flags), folder, _ -> {});
+    return FlagSettings.of(new FlagValues(flags, log::add), folder, _ -> {});
   }
 
   @Test
@@ -56,7 +61,10 @@ class FlagSettingsTest {
     assertThat(settings().etcd().learnersMax()).isEqualTo(1);
     assertThat(settings("experimental-max-learners", "3").etcd().learnersMax()).isEqualTo(3);
     assertThat(settings("auth-token-ttl", "60").etcd().loginLifetime())
-        .isEqualTo(Duration.ofMinutes(1));
+        .isEqualTo(new Logins.Lifetime(Duration.ofMinutes(1), true));
+    assertThat(settings("auth-token", "jwt,ttl=3s,sign-method=RS256").etcd().loginLifetime())
+        .isEqualTo(new Logins.Lifetime(Duration.ofSeconds(3), false));
+    assertThat(settings("max-learners", "0").etcd().learnersMax()).isZero();
   }
 
   @Test
@@ -123,5 +131,80 @@ class FlagSettingsTest {
     }
     assertThatThrownBy(() -> settings("tls-min-version", "TLS1.1"))
         .hasMessageContaining("is not TLS1.2 or TLS1.3");
+  }
+
+  @Test
+  void commonNameIsAUserOnlyWithClientCertAuth() throws Exception {
+    assertThat(settings("trusted-ca-file", "ca.crt").etcd().certificatesNameUsers()).isFalse();
+    assertThat(settings("client-cert-auth", "True").etcd().certificatesNameUsers()).isTrue();
+  }
+
+  @Test
+  void numberBeyondALimitIsReplacedByIt() throws Exception {
+    NodeSettings settings =
+        settings(
+            "max-request-bytes", "33554432",
+            "max-txn-ops", "0x1_00",
+            "heartbeat-interval", "1",
+            "election-timeout", "10");
+
+    assertThat(settings.etcd().requestBytesMax()).isEqualTo(10 << 20);
+    assertThat(settings.etcd().operationsMax()).isEqualTo(256);
+    assertThat(settings.electionTimeout()).isEqualTo(Duration.ofMillis(25));
+    assertThat(log)
+        .contains("--max-request-bytes is 33554432, and raftctl uses its limit 10485760")
+        .hasSize(3);
+  }
+
+  @Test
+  void anyNameAndTokenGiveTheSameIdsOnAllMembers() throws Exception {
+    List<NodeSettings> both = new ArrayList<>();
+    for (String name : List.of("leader", "b@rack 2")) {
+      both.add(
+          settings(
+              "name",
+              name,
+              "data-dir",
+              "d" + both.size(),
+              "initial-cluster-token",
+              "k3J+9x/Qw1c=",
+              "initial-advertise-peer-urls",
+              "http://10.0.1.%d:1".formatted(both.size()),
+              "initial-cluster",
+              "leader=http://10.0.0.0:1,leader=http://10.0.1.0:1,b@rack 2=http://10.0.1.1:1,"));
+    }
+
+    assertThat(both.get(1).cluster()).isEqualTo(both.get(0).cluster()).matches("etcd-[0-9a-f]+");
+    assertThat(both.get(1).peers())
+        .isEqualTo(both.get(0).peers())
+        .containsOnlyKeys(both.get(0).id(), both.get(1).id());
+    assertThat(both.get(1).etcd().attributes().name()).isEqualTo("b@rack 2");
+  }
+
+  @Test
+  void unixSocketOfClientsIsIgnored() throws Exception {
+    NodeSettings settings =
+        settings(
+            "listen-client-urls", "unix://etcd.sock:0,http://127.0.0.1:2379",
+            "advertise-client-urls", "http://127.0.0.1:2379");
+
+    assertThat(settings.etcd().clients()).hasSize(1);
+    assertThat(log).singleElement().asString().contains("unix://etcd.sock:0 is ignored");
+  }
+
+  @Test
+  void discoveryIsRefusedOnlyAtTheFirstStart() throws Exception {
+    assertThatThrownBy(() -> settings("discovery-srv", "example.org"))
+        .hasMessageContaining("does not support --discovery-srv");
+    String port = "http://" + FreePorts.address();
+    NodeServer.start(
+            settings(
+                "listen-peer-urls", port,
+                "listen-client-urls", "http://127.0.0.1:0",
+                "advertise-client-urls", "http://127.0.0.1:0"),
+            _ -> {})
+        .close();
+
+    assertThat(settings("discovery-srv", "example.org").id().value()).isEqualTo("default");
   }
 }

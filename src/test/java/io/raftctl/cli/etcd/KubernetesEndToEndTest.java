@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.ControlPlane;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
 import io.raftctl.testing.LongRun;
@@ -33,6 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesEndToEndTest {
   private static final String SMALL = MAPS + "?labelSelector=small";
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(2);
+
+  /// The number of ConfigMaps with 500 KB.
+  private static final int LARGE = Depth.count(20, 140);
 
   @TempDir private Path folder;
   private ControlPlane kubernetes;
@@ -62,7 +66,7 @@ class KubernetesEndToEndTest {
       runDeployment();
       listPagesWhileLargeObjectsChange();
       addLearner();
-      for (int round = 0; round < 2; round++) {
+      for (int round = 0; round < Depth.count(1, 2); round++) {
         int leader = members.leader();
         members.kill(leader);
         create(10);
@@ -162,10 +166,10 @@ class KubernetesEndToEndTest {
     JsonObject page = kubernetes.call("GET", MAPS + "?limit=7", "");
     String revision = page.getObject("metadata").getString("resourceVersion");
     String value = "x".repeat(500_000);
-    for (int i = 0; i < 140; i++) {
+    for (int i = 0; i < LARGE; i++) {
       kubernetes.call("POST", MAPS, configMap("large" + i, value));
     }
-    for (int i = 0; i < 70; i++) {
+    for (int i = 0; i < LARGE / 2; i++) {
       kubernetes.call("PUT", MAPS + "/large0", configMap("large0", i + value));
     }
     Map<String, String> listed = new TreeMap<>();
@@ -196,8 +200,8 @@ class KubernetesEndToEndTest {
     assertThat(
             members.ctl(
                 members.url(members.client(4)),
-                "get /registry/configmaps/default/large139 --keys-only"))
-        .contains("large139");
+                "get /registry/configmaps/default/large%d --keys-only".formatted(LARGE - 1)))
+        .contains("large" + (LARGE - 1));
     members.ctl("member remove " + id);
     members.kill(4);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Etcd;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,5 +166,58 @@ class MoveEndToEndTest {
         .assertExit(0);
     start(raftctl, "fourth");
     assertThat(state()).isEqualTo(after);
+  }
+
+  /// As in etcd's guides, the operator replaces only the folder `member`.
+  @Test
+  void eachRestoreIntoTheSameDirectoryReplacesTheData() throws Exception {
+    start(raftctl, "d");
+    for (String value : List.of("first", "second")) {
+      ctl("put k " + value);
+      ctl("snapshot save " + value);
+    }
+    for (String snapshot : List.of("first", "second", "second")) {
+      ctl("put k later");
+      stop();
+      restore(snapshot, "new");
+      shell("rm -r d/member && mv new/member d && rmdir new");
+      start(raftctl, "d");
+      assertThat(ctl("get k --print-value-only")).isEqualTo(snapshot + "\n");
+    }
+    stop();
+    own("log verify d/raftctl").assertExit(0);
+
+    // Release 0.3.0 has kept its copy beside `member`.
+    shell("rm d/raftctl && mv d/member/raftctl d/member/initial-cluster d");
+    start(raftctl, "d");
+    stop();
+    restore("first", "new");
+    shell("rm -r d/member && mv new/member d");
+    ProcessRun refused = server(raftctl, "d").run();
+    refused.assertExit(6);
+    assertThat(refused.err()).contains("snap/db is newer than the data in").hasLineCount(1);
+  }
+
+  /// Talos starts a restored member without the flags that name the members.
+  @Test
+  void restoreNamesTheMembers() throws Exception {
+    start(etcd, "first");
+    ctl("snapshot save in.db");
+    String all = "a=" + peer + ",b=http://127.0.0.1:1";
+    ctl(
+        "snapshot restore in.db --data-dir d --wal-dir logs --name a --initial-cluster "
+            + all
+            + " --initial-advertise-peer-urls "
+            + peer);
+    Map<String, String> env =
+        Map.of("ETCD_NAME", "a", "ETCD_DATA_DIR", "d", "ETCD_WAL_DIR", "logs");
+
+    FlagValues flags = new EtcdFlags(new Syntax()).values(env, folder, _ -> {});
+    assertThat(FlagSettings.of(flags, folder, _ -> {}).peers())
+        .hasToString("{" + all.replace("http://", "").replace(",", ", ") + "}");
+  }
+
+  private void shell(String script) throws Exception {
+    Order.of(folder, "sh", "-ec", script).run().assertExit(0);
   }
 }

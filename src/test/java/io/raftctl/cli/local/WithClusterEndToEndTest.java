@@ -191,7 +191,12 @@ class WithClusterEndToEndTest {
   void scriptOfFaultsRunsBesideTheCommandAndEndsWithIt() throws Exception {
     Files.writeString(
         folder.resolve("faults"),
-        "kill leader --for 100ms\nwait converged 1m\nput done yes\nsleep 1h\n");
+        "kill leader --for 100ms\n"
+            + "wait converged 1m\n"
+            + "put done yes\n"
+            + "sleep 1h\n"
+            + "# Too late:\n"
+            + "kill 1\n");
     ProcessRun run =
         order(
                 "--faults",
@@ -204,7 +209,13 @@ class WithClusterEndToEndTest {
 
     run.assertExit(0);
     assertThat(run.out()).isEqualTo("yes\n");
-    assertThat(run.err()).matches("faults: killed . for 100ms\nfaults: converged .*\nfaults: OK\n");
+    assertThat(run.err())
+        .matches(
+            "faults: killed . for 100ms\n"
+                + "faults: converged .*\n"
+                + "faults: OK\n"
+                + "faults: the command ended during line 4 of faults, so 1 later line did not"
+                + " run\n");
   }
 
   @Test

@@ -18,8 +18,8 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.scenario.BuiltInScenarios;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class PageAndExplainTest {
       """;
 
   /// `-Dpage.seeds=200` compares more runs.
-  private static final int SEEDS = Integer.getInteger("page.seeds", LongRuns.count(1, 10));
+  private static final int SEEDS = Integer.getInteger("page.seeds", Depth.count(1, 10));
 
   /// The most moments of a run at which all cards are compared. The states of the nodes are
   /// compared at every moment.

@@ -37,9 +37,9 @@ import io.raftctl.proto.etcd.CompactionRequest;
 import io.raftctl.proto.etcd.LeaseLeasesRequest;
 import io.raftctl.proto.etcd.Permission;
 import io.raftctl.proto.etcd.TxnRequest;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.Programs;
 import io.raftctl.testing.Slow;
 import java.nio.file.Path;
@@ -98,7 +98,7 @@ class AuthComparisonTest {
             AuthEnableRequest.getDefaultInstance());
     int allowed = 0;
     int denied = 0;
-    for (int call = 0; call < LongRuns.count(1000, 1500); call++) {
+    for (int call = 0; call < Depth.count(1000, 1500); call++) {
       boolean isOfAuth = call < first.size() || random.nextInt(call < 100 ? 1 : 8) == 0;
       String user =
           isOfAuth && (call < first.size() || random.nextInt(4) > 0) ? "root" : any(USERS);

@@ -28,9 +28,9 @@ import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import io.raftctl.testing.Programs;
 import io.raftctl.testing.Slow;
 import java.nio.file.Path;
@@ -60,9 +60,9 @@ class EtcdComparisonTest {
   private static final long SEED =
       Long.getLong("raftctl.seed", ThreadLocalRandom.current().nextLong());
 
-  private static final int CALLS = LongRuns.count(500, 3000);
+  private static final int CALLS = Depth.count(500, 3000);
 
-  private static final int WATCHED_CALLS = LongRuns.count(300, 1000);
+  private static final int WATCHED_CALLS = Depth.count(300, 1000);
 
   /// The number of calls that the watches of one stream see.
   private static final int CALLS_OF_A_STREAM = 50;

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmType;
@@ -33,6 +34,8 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.Permissions;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.fault.ShiftedClock;
@@ -40,6 +43,7 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.AccessToken;
+import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestFormat;
 import io.raftctl.testing.RawCall;
@@ -265,6 +269,7 @@ class OneNodeTest {
     return new JsonGateway(
             one.services.etcdMethods(),
             TestAccess.of(one.node, false, _ -> {}),
+            one.services.requirement(),
             one.services.reports())
         .answer(request("POST", path, Map.of(), client, body), Caller.NODE)
         .get(30, TimeUnit.SECONDS);
@@ -356,5 +361,20 @@ class OneNodeTest {
         .last()
         .asString()
         .contains("the token is unknown or revoked");
+  }
+
+  /// Auth may have been enabled while the node was down.
+  @Test
+  void logIsShownOnlyOnceTheNodeHasCaughtUp() throws Exception {
+    one.node.submit(
+        new SessionCommand.Plain(new RequestId(1, 1), new byte[1]), Duration.ofMinutes(1), _ -> {});
+    Caller stranger = new Caller(Entrance.RAFTCTL, Permissions.ALL);
+    one.node.caughtUpOnce = false;
+
+    assertThatThrownBy(() -> one.services.admin().log(stranger, 1, Duration.ZERO))
+        .hasMessageContaining("has not caught up");
+    assertThat(one.services.admin().log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
+    one.node.caughtUpOnce = true;
+    assertThat(one.services.admin().log(stranger, 1, Duration.ZERO)).hasSize(1);
   }
 }

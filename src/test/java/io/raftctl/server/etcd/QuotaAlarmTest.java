@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.raftctl.api.CommandSize;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmType;
@@ -36,14 +37,16 @@ class QuotaAlarmTest {
       new EtcdSettings(
           List.of(),
           List.of(),
+          List.of(),
           MemberAttributes.NONE,
           128,
-          EtcdSettings.REQUEST_BYTES_MAX,
+          CommandSize.DEFAULT_BYTES_MAX,
           100_000,
           0,
           new Retention.Unlimited(),
           Duration.ofMinutes(10),
           EtcdSettings.DEFAULT.loginLifetime(),
+          true,
           1);
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -34,6 +34,7 @@ class QuotaTest {
             folder,
             new EtcdSettings(
                 standard.clients(),
+                standard.members(),
                 standard.monitoring(),
                 standard.attributes(),
                 standard.operationsMax(),
@@ -43,6 +44,7 @@ class QuotaTest {
                 standard.retention(),
                 standard.progressInterval(),
                 EtcdSettings.DEFAULT.loginLifetime(),
+                true,
                 1));
   }
 

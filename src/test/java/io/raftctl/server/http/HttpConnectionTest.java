@@ -30,7 +30,7 @@ class HttpConnectionTest {
 
     @Override
     public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal));
+      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
     }
   }
 

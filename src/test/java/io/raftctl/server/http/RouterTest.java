@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.raftctl.api.CommandSize;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -95,7 +96,13 @@ class RouterTest {
             .table();
     AccessControl access = TestAccess.of(node, true, _ -> {});
     Login login = new Login(access, () -> HttpProblems.line(200, "the page"));
-    routes = new Router(table(login), access, List::of, new RequestReports(_ -> {}));
+    routes =
+        new Router(
+            table(login),
+            access,
+            List::of,
+            new RequestReports(_ -> {}),
+            CommandSize.DEFAULT_BYTES_MAX);
   }
 
   @AfterEach

@@ -55,7 +55,7 @@ class SlowReaderTest {
 
     @Override
     public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal));
+      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
     }
   }
 

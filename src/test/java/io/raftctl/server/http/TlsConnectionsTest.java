@@ -38,7 +38,7 @@ class TlsConnectionsTest {
 
         @Override
         public RouteResponse refusal(Refusal refusal) {
-          return HttpProblems.json(HttpProblems.of(refusal));
+          return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
         }
       };
 

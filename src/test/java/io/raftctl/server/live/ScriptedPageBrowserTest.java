@@ -111,7 +111,7 @@ class ScriptedPageBrowserTest {
 
         @Override
         public RouteResponse refusal(Refusal refusal) {
-          return HttpProblems.json(HttpProblems.of(refusal));
+          return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
         }
       };
 

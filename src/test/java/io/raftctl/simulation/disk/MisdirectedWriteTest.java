@@ -10,8 +10,8 @@ import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
-import io.raftctl.testing.LongRuns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class MisdirectedWriteTest {
   private static final NodeId NODE = new NodeId("1");
   private static final LogOptions OPTIONS = new LogOptions(3 << 10, Runnable::run);
-  private static final int SEEDS = LongRuns.count(500, 2_000);
+  private static final int SEEDS = Depth.count(500, 2_000);
 
   /// The last synced entry at each index.
   private final TreeMap<Long, Entry> synced = new TreeMap<>();

@@ -35,16 +35,23 @@ class KeySetTest {
   void coversWhatItsRangesContainTogether() {
     for (int round = 0; round < 5000; round++) {
       List<KeyRange> ranges =
-          new ArrayList<>(Stream.generate(this::range).limit(random.nextInt(4)).toList());
+          new ArrayList<>(Stream.generate(this::range).limit(random.nextInt(5)).toList());
       Predicate<Bytes> isInside = key -> ranges.stream().anyMatch(it -> it.contains(key));
       KeyRange asked = range();
       TreeSet<Bytes> some =
           new TreeSet<>(KEYS.stream().filter(_ -> random.nextInt(5) == 0).toList());
 
-      assertThat(KeySet.of(ranges).covers(asked))
+      int cut = random.nextInt(ranges.size() + 1);
+      KeySet united =
+          KeySet.union(
+              List.of(
+                  KeySet.of(ranges.subList(0, cut)),
+                  KeySet.of(ranges.subList(cut, ranges.size()))));
+
+      assertThat(united.covers(asked))
           .as("%s in %s", asked, ranges)
           .isEqualTo(KEYS.stream().filter(asked::contains).allMatch(isInside));
-      assertThat(KeySet.of(ranges).covers(some))
+      assertThat(united.covers(some))
           .as("%s in %s", some, ranges)
           .isEqualTo(some.stream().allMatch(isInside));
     }

@@ -102,7 +102,7 @@ class RenewedCertificateTest {
 
     @Override
     public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal));
+      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
     }
   }
 

@@ -30,8 +30,11 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /// A key space as a snapshot of etcd: a database in [BoltFormat], followed by its SHA-256.
@@ -214,21 +217,36 @@ public final class EtcdSnapshot {
   /// The same for a database without a hash.
   static Content readDatabase(Path file, String name) throws IOException {
     try (FileChannel channel = FileChannel.open(file)) {
-      BoltReader database =
-          new BoltReader(
-              channel, name, List.of("key", "lease", "meta", "auth", "authUsers", "authRoles"));
-      try {
-        return content(database);
-      } catch (InvalidProtocolBufferException e) {
-        throw database.damaged("a key, a lease or a user cannot be read");
-      } catch (KeyImport.ContradictionException | IllegalArgumentException e) {
-        throw database.damaged(String.valueOf(e.getMessage()));
+      Set<Long> detached = new TreeSet<>();
+      Content content = null;
+      while (content == null) {
+        List<String> buckets = List.of("key", "lease", "meta", "auth", "authUsers", "authRoles");
+        content = content(new BoltReader(channel, name, buckets), detached);
       }
+      return content;
     }
   }
 
-  private static Content content(BoltReader database) throws IOException {
+  /// Etcd keeps a key whose lease is gone. Such keys are read a second time, without the lease.
+  ///
+  /// @return null if leases were added to `detached`
+  private static @Nullable Content content(BoltReader database, Set<Long> detached)
+      throws IOException {
     database.require(database.has("key"), "it is not a database of etcd");
+    try {
+      KeyImport keys = keys(database, detached);
+      return detached.addAll(keys.missingLeases())
+          ? null
+          : new Content(keys.finish(), AuthRecords.read(database));
+    } catch (InvalidProtocolBufferException e) {
+      throw database.damaged("a key, a lease or a user cannot be read");
+    } catch (KeyImport.ContradictionException | IllegalArgumentException e) {
+      throw database.damaged(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// @param detached the leases from which keys are detached
+  private static KeyImport keys(BoltReader database, Set<Long> detached) throws IOException {
     long[] compacted = {0};
     database.read(
         "meta",
@@ -245,11 +263,12 @@ public final class EtcdSnapshot {
           StoredLease lease = StoredLease.parseFrom(value);
           keys.addLease(lease.getID(), lease.getTTL());
         });
-    database.read("key", (key, value) -> addRow(key, value, keys, database));
-    return new Content(keys.finish(), AuthRecords.read(database));
+    database.read("key", (key, value) -> addRow(key, value, keys, detached, database));
+    return keys;
   }
 
-  private static void addRow(ByteBuffer key, ByteBuffer value, KeyImport keys, BoltReader database)
+  private static void addRow(
+      ByteBuffer key, ByteBuffer value, KeyImport keys, Set<Long> detached, BoltReader database)
       throws IOException {
     boolean isDeletion = key.limit() == REVISION_BYTES + 1;
     database.require(isDeletion || key.limit() == REVISION_BYTES, "a revision is wrong");
@@ -258,6 +277,7 @@ public final class EtcdSnapshot {
       keys.skipTo(revision);
       return;
     }
+    HeapRoom.require(value.remaining());
     var row = io.raftctl.proto.etcd.KeyValue.parseFrom(value);
     database.require(
         isDeletion || (row.getModRevision() == revision && row.getVersion() > 0),
@@ -273,6 +293,6 @@ public final class EtcdSnapshot {
                 row.getCreateRevision(),
                 revision,
                 row.getVersion(),
-                row.getLease()));
+                detached.contains(row.getLease()) ? 0 : row.getLease()));
   }
 }

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.server.grpc.LeaderRequirement;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.RouteRequest;
@@ -79,9 +80,15 @@ public final class JsonGateway {
 
   private final Map<String, RpcMethod<?, ?>> methods = new HashMap<>();
   private final AccessControl access;
+  private final LeaderRequirement requirement;
   private final RequestReports reports;
 
-  public JsonGateway(List<RpcMethod<?, ?>> methods, AccessControl access, RequestReports reports) {
+  public JsonGateway(
+      List<RpcMethod<?, ?>> methods,
+      AccessControl access,
+      LeaderRequirement requirement,
+      RequestReports reports) {
+    this.requirement = requirement;
     this.reports = reports;
     this.access = access;
     methods.forEach(method -> this.methods.put(method.name(), method));
@@ -109,6 +116,7 @@ public final class JsonGateway {
     MethodDescriptor<Q, A> description = method.descriptor();
     Q empty = ((PrototypeMarshaller<Q>) description.getRequestMarshaller()).getMessagePrototype();
     RequestReports.Running report = method.begin(reports, request.client());
+    boolean needsLeader = "true".equals(request.headers().get("Grpc-Metadata-Hasleader"));
     Caller caller;
     List<Q> messages;
     try {
@@ -116,6 +124,9 @@ public final class JsonGateway {
           report
               .admitted(method.admit(access, request.client(), Entrance.HTTP))
               .withMemory(request.memory());
+      if (needsLeader) {
+        requirement.check();
+      }
       messages = JsonMessages.parse(request.body(), Objects.requireNonNull(empty));
     } catch (RequestException refusal) {
       Status denied =
@@ -132,8 +143,11 @@ public final class JsonGateway {
       messages = List.of(messages.isEmpty() ? empty : messages.getFirst());
       method.logAct(access, request.client(), caller, messages.getFirst());
     }
-    JsonReplies<A> replies =
-        new JsonReplies<>(!description.getType().serverSendsOneMessage(), report);
+    boolean isStream = !description.getType().serverSendsOneMessage();
+    JsonReplies<A> replies = new JsonReplies<>(isStream, report, requirement::remove);
+    if (needsLeader && isStream) {
+      requirement.add(replies);
+    }
     CompletableFuture<RouteResponse> response = replies.call(method, caller, messages);
     request.onDisconnect().accept(replies::cancel);
     return response;

@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Takes the replies of a method, and makes the HTTP response. A stream has a line for each reply.
@@ -39,6 +40,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
 
   private final boolean isStream;
   private final RequestReports.Running report;
+  private final Consumer<ReplyStream<A>> onEnd;
   private final CompletableFuture<RouteResponse> response = new CompletableFuture<>();
 
   /// The lines that are not sent yet, and [#END].
@@ -51,7 +53,8 @@ final class JsonReplies<A> implements ReplyStream<A> {
   private final AtomicInteger longLines = new AtomicInteger();
 
   /// @param isStream whether the method may send several replies
-  JsonReplies(boolean isStream, RequestReports.Running report) {
+  JsonReplies(boolean isStream, RequestReports.Running report, Consumer<ReplyStream<A>> onEnd) {
+    this.onEnd = onEnd;
     this.report = report;
     this.isStream = isStream;
   }
@@ -73,6 +76,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
   void cancel() {
     report.end(GrpcProblems.label(Status.Code.CANCELLED), null);
     hasEnded = true;
+    onEnd.accept(this);
     lines.add(END);
     RequestStream<?> opened = requests;
     if (opened != null) {

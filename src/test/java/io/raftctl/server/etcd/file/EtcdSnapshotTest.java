@@ -1,5 +1,6 @@
 package io.raftctl.server.etcd.file;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,5 +163,25 @@ class EtcdSnapshotTest {
       }
     }
     assertThat(refused).isBetween(300, 1450);
+  }
+
+  @Test
+  void keyWhoseLeaseIsGoneStaysWithoutIt() throws Exception {
+    Request.Put put = new Request.Put(Bytes.of("k"), Bytes.of("v"), 0x7777, false, false, false);
+    KeySpace granted =
+        KeySpace.EMPTY.withRevisions().apply(new Request.LeaseGrant(put.lease(), 60)).next();
+    // The record of the lease has its id, 0x7777, and then its time.
+    String bytes = new String(written(granted.apply(put).next()), ISO_8859_1);
+    String record = "\u0008\u00f7\u00ee\u0001\u0010";
+    assertThat(bytes).containsOnlyOnce(record);
+    byte[] otherLease =
+        bytes.replace(record, record.replace('\u00f7', '\u00f8')).getBytes(ISO_8859_1);
+
+    KeySpace read = stored(EtcdSnapshot.readDatabase(file(otherLease), "db"));
+
+    assertThat(read.at(read.revision(), KeyRange.ALL))
+        .singleElement()
+        .satisfies(pair -> assertThat(pair.value()).isEqualTo(put.value()))
+        .satisfies(pair -> assertThat(pair.lease()).isZero());
   }
 }

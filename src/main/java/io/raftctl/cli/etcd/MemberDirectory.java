@@ -1,0 +1,185 @@
+package io.raftctl.cli.etcd;
+
+import io.raftctl.cli.log.RecoverCommand;
+import io.raftctl.cli.snapshot.EtcdSnapshots;
+import io.raftctl.client.ClusterException;
+import io.raftctl.raft.NodeId;
+import io.raftctl.server.etcd.file.EtcdSnapshot;
+import io.raftctl.server.etcd.file.RestoredDirectory;
+import io.raftctl.storage.DataDirectory;
+import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.RestoreOptions;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The `--data-dir` of a member, and the place of the node's data in it.
+///
+/// | the directory | the data |
+/// |---|---|
+/// | is new | `member`, as in etcd |
+/// | was made by another command of raftctl | the directory itself |
+/// | has a snapshot that etcd has restored | a copy in `member/raftctl`, with the link `raftctl` |
+/// | had such a snapshot under release 0.3.0 | a copy in `raftctl` |
+///
+/// The copy is inside `member`, because operators remove or replace that folder to reset a member.
+record MemberDirectory(RestoredDirectory ofEtcd) {
+  private static final String COPY = "raftctl";
+
+  /// The endings of the folders that `--force-new-cluster` writes, and leaves behind.
+  private static final String FORCED = ".forced";
+
+  private static final String REPLACED = ".replaced";
+
+  Path root() {
+    return ofEtcd.directory();
+  }
+
+  private Path member() {
+    return root().resolve(DataDirectory.MEMBER);
+  }
+
+  /// The folder of the node's data.
+  Path data() {
+    Path beside = root().resolve(COPY);
+    if (!Files.isSymbolicLink(beside) && isUsed(beside)) {
+      return beside;
+    }
+    if (ofEtcd.exists() || isUsed(member().resolve(COPY))) {
+      return member().resolve(COPY);
+    }
+    return isBegun(root()) && !isUsed(member()) ? root() : member();
+  }
+
+  /// The file with the first members. It is removed together with a copy.
+  Path membersFile() {
+    return (data().equals(member().resolve(COPY)) ? member() : root()).resolve("initial-cluster");
+  }
+
+  private static boolean isUsed(Path folder) {
+    return isBegun(folder) || isFinished(sibling(folder, FORCED));
+  }
+
+  static boolean isBegun(Path folder) {
+    return DataDirectory.isBegun(name -> Files.exists(folder.resolve(name)));
+  }
+
+  private static boolean isFinished(Path folder) {
+    return Files.exists(folder.resolve(DataDirectory.IDENTITY));
+  }
+
+  private static Path sibling(Path folder, String ending) {
+    return folder.resolveSibling(folder.getFileName() + ending);
+  }
+
+  /// Whether etcd's snapshot is still to be copied. An interrupted copy is made again.
+  boolean needsCopy() {
+    return ofEtcd.exists() && !isFinished(data());
+  }
+
+  /// The node whose data are here; null if there are none yet.
+  DataDirectory.@Nullable Identity owner() throws IOException {
+    Path forced = sibling(data(), FORCED);
+    if (!Files.exists(data()) && isFinished(forced)) {
+      rename(forced, data()); // The process has ended between the two renames of `force`.
+    }
+    if (needsCopy() || !isBegun(data())) {
+      return null;
+    }
+    try (FileDisk disk = FileDisk.openForReading(data())) {
+      DataDirectory.requireFinished(disk);
+      return isFinished(data()) ? DataDirectory.identity(disk) : null;
+    }
+  }
+
+  /// Copies the keys and users of etcd. The name of the cluster depends on them, so that members
+  /// which were restored from different snapshots refuse each other.
+  ///
+  /// @return the name of the cluster
+  String copy(String token, NodeId id) throws IOException {
+    EtcdSnapshot.Content content = ofEtcd.content();
+    String cluster = InitialMembers.legalName(token + "-" + RestoredDirectory.fingerprint(content));
+    var _ = EtcdSnapshots.into(data(), cluster, id, RestoreOptions.NONE, content);
+    if (!Files.exists(root().resolve(COPY), LinkOption.NOFOLLOW_LINKS)) {
+      Files.createSymbolicLink(root().resolve(COPY), root().relativize(data()));
+    }
+    return cluster;
+  }
+
+  /// Refuses a snapshot that was restored beside the copy of another one. The times of the files
+  /// alone do not show that, because copying a directory changes them.
+  void requireNoNewerSnapshot(String cluster, Consumer<String> log)
+      throws IOException, ClusterException {
+    Path identity = data().resolve(DataDirectory.IDENTITY);
+    if (!Files.exists(ofEtcd.database())
+        || Files.getLastModifiedTime(ofEtcd.database())
+                .compareTo(Files.getLastModifiedTime(identity))
+            <= 0) {
+      return;
+    }
+    String problem = "%s is newer than the data in %s".formatted(ofEtcd.database(), data());
+    String hint = "to start from that snapshot, restore it into an empty --data-dir";
+    if (!cluster.contains(RestoredDirectory.fingerprint(ofEtcd.content()))) {
+      throw ClusterException.local(problem, hint);
+    }
+    log.accept(problem + ", which are used; " + hint);
+  }
+
+  /// Replaces the data by those of a new cluster, as `raftctl recover` makes them.
+  ///
+  /// @return the folder that keeps the old data
+  Path force(NodeId id) throws IOException, ClusterException {
+    Path old = data();
+    if (old.equals(root())) {
+      throw ClusterException.usage(
+          "--force-new-cluster cannot replace the whole --data-dir", "use 'raftctl recover'");
+    }
+    Path forced = sibling(old, FORCED);
+    Path replaced = sibling(old, REPLACED);
+    delete(forced);
+    RecoverCommand.recoverWithRevision(old, id, forced);
+    delete(replaced);
+    rename(old, replaced);
+    rename(forced, old);
+    return replaced;
+  }
+
+  private static void delete(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.toList().reversed()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  private static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    try (FileChannel parent = FileChannel.open(to.toAbsolutePath().getParent())) {
+      parent.force(true);
+    }
+  }
+
+  /// Refuses the parent of a data directory, in which the node would start without data.
+  void requireNoNodesInside() throws ClusterException, IOException {
+    if (!Files.isDirectory(root())) {
+      return;
+    }
+    try (Stream<Path> folders = Files.list(root())) {
+      for (Path folder : folders.sorted().toList()) {
+        if (!folder.equals(member()) && !folder.toString().endsWith(REPLACED) && isBegun(folder)) {
+          throw ClusterException.local(
+              "%s holds the data directory %s".formatted(root(), folder.getFileName()),
+              "give --data-dir " + folder + ", or an empty directory");
+        }
+      }
+    }
+  }
+}

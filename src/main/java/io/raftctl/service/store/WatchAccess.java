@@ -1,0 +1,98 @@
+package io.raftctl.service.store;
+
+import io.raftctl.service.Caller;
+import io.raftctl.service.Permissions;
+import io.raftctl.service.Proof;
+import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
+import io.raftctl.store.keyspace.KeyRange;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which watches the client of one stream may have. One thread at a time uses it.
+///
+/// As in etcd, a watch needs a valid login only when it is created. Unlike in etcd, it ends when
+/// its user may no longer read its keys. The methods throw a [RequestException] if the whole stream
+/// has to end, as after the revocation of an access token.
+final class WatchAccess {
+  private final Caller caller;
+
+  /// The ids of the watches that were created while Auth was off. Their clients had no login to
+  /// send, so the watches go on when it is enabled.
+  private final Set<Long> withoutUser = new TreeSet<>();
+
+  /// The permissions with which the last watch was admitted.
+  private Permissions admitted = Permissions.NONE;
+
+  /// Permissions that allow all other watches; null if those have to be compared again.
+  private @Nullable Permissions sufficient;
+
+  WatchAccess(Caller caller) {
+    this.caller = caller;
+  }
+
+  /// The reason for which a new watch is refused; null if it is admitted.
+  WatchReply.@Nullable Reason refusal(KeyRange keys) {
+    try {
+      admitted = caller.proof().permissions(Proof.Use.NEW);
+      if (!admitted.readable().covers(keys)) {
+        throw Refusal.PERMISSION_DENIED.exception();
+      }
+      return null;
+    } catch (RequestException problem) {
+      Refusal refusal = ofUser(problem);
+      caller.denials().accept(problem);
+      return switch (refusal) {
+        case INVALID_LOGIN -> WatchReply.Reason.INVALID_LOGIN;
+        case USER_EMPTY -> WatchReply.Reason.NO_USER;
+        default -> WatchReply.Reason.DENIED;
+      };
+    }
+  }
+
+  /// Notes the id of the watch that was admitted last.
+  void created(long id) {
+    if (admitted.needAuthOff()) {
+      withoutUser.add(id);
+    } else if (!admitted.equals(sufficient)) {
+      sufficient = null;
+    }
+  }
+
+  void ended(long id) {
+    withoutUser.remove(id);
+  }
+
+  /// Those of the watches whose keys the client may no longer read.
+  List<KeyWatch> revoked(Collection<KeyWatch> watches) {
+    Permissions now = current();
+    if (now.equals(sufficient)) {
+      return List.of();
+    }
+    sufficient = now;
+    return watches.stream()
+        .filter(watch -> !withoutUser.contains(watch.id()) && !now.readable().covers(watch.keys()))
+        .toList();
+  }
+
+  private Permissions current() {
+    try {
+      return caller.proof().permissions(Proof.Use.RUNNING);
+    } catch (RequestException problem) {
+      var _ = ofUser(problem);
+      return Permissions.NONE;
+    }
+  }
+
+  /// Throws the problem unless it is one of Auth.
+  private static Refusal ofUser(RequestException problem) {
+    Refusal refusal = problem.refusal();
+    if (refusal == null) {
+      throw problem;
+    }
+    return refusal;
+  }
+}

@@ -1,0 +1,276 @@
+package io.raftctl.server.etcd;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.LeaseGrantRequest;
+import io.raftctl.proto.etcd.LeaseGrpc;
+import io.raftctl.proto.etcd.LeaseKeepAliveRequest;
+import io.raftctl.proto.etcd.LeaseKeepAliveResponse;
+import io.raftctl.proto.etcd.LockGrpc;
+import io.raftctl.proto.etcd.LockRequest;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.proto.etcd.UnlockRequest;
+import io.raftctl.proto.etcd.WatchCreateRequest;
+import io.raftctl.proto.etcd.WatchResponse;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Watches, renewals and waits for locks while logins end and permissions change.
+@Slow
+class AuthStreamsTest {
+  private static ThreeNodes nodes;
+  private static HttpClient http;
+  private static String root = "";
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    nodes = new ThreeNodes(folder);
+    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    auth("user/add", "{'name':'root','password':'pw'}");
+    auth("user/grant", "{'user':'root','role':'root'}");
+    enable();
+  }
+
+  @AfterAll
+  static void stop() {
+    http.shutdownNow();
+    nodes.close();
+  }
+
+  private static void enable() throws Exception {
+    auth("enable", "{}");
+    root = logIn("root");
+  }
+
+  private static HttpRequest.Builder request(String path, String header, String token) {
+    String node = nodes.endpoints().split(",")[0];
+    return HttpRequest.newBuilder(URI.create("http://" + node + path)).header(header, token);
+  }
+
+  private static HttpResponse<String> post(String path, String json, String header, String token)
+      throws Exception {
+    var body = HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'));
+    return http.send(
+        request(path, header, token).POST(body).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static String auth(String call, String json) throws Exception {
+    HttpResponse<String> answer = post("/v3/auth/" + call, json, "Authorization", root);
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return answer.body();
+  }
+
+  private static String logIn(String user) throws Exception {
+    return auth("authenticate", "{'name':'%s','password':'pw'}".formatted(user))
+        .strip()
+        .replaceAll(".*\"token\":\"|\"}", "");
+  }
+
+  /// Adds a user with a role of the same name, and logs in.
+  private static String user(String name, String... prefixes) throws Exception {
+    auth("user/add", "{'name':'%s','password':'pw'}".formatted(name));
+    auth("role/add", "{'name':'%s'}".formatted(name));
+    auth("user/grant", "{'user':'%s','role':'%1$s'}".formatted(name));
+    for (String prefix : prefixes) {
+      grant(name, prefix);
+    }
+    return logIn(name);
+  }
+
+  private static String range(String prefix) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    return "'key':'%s','range_end':'%s'"
+        .formatted(
+            base64.encodeToString(copyFromUtf8(prefix).toByteArray()),
+            base64.encodeToString(copyFromUtf8(prefix + "~").toByteArray()));
+  }
+
+  private static void grant(String role, String prefix) throws Exception {
+    auth("role/grant", "{'name':'%s','perm':{'permType':2,%s}}".formatted(role, range(prefix)));
+  }
+
+  private static void revoke(String role, String prefix) throws Exception {
+    auth("role/revoke", "{'role':'%s',%s}".formatted(role, range(prefix)));
+  }
+
+  private static Channel as(int node, String... tokens) {
+    Metadata headers = new Metadata();
+    for (String token : tokens) {
+      headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    }
+    return ClientInterceptors.intercept(
+        nodes.channels().get(node), MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private static long put(String key, long lease) {
+    PutRequest put = PutRequest.newBuilder().setKey(copyFromUtf8(key)).setLease(lease).build();
+    return KVGrpc.newBlockingStub(as(0, root)).put(put).getHeader().getRevision();
+  }
+
+  private static WatchResponse watch(RecordedWatches stream, String key) {
+    return stream.create(WatchCreateRequest.newBuilder().setKey(copyFromUtf8(key)).build());
+  }
+
+  /// The number of events that each watch has got after a put of each key.
+  private static List<Long> eventsAfterPuts(RecordedWatches stream, String... keys) {
+    stream.awaitProgress(Stream.of(keys).mapToLong(key -> put(key, 0)).max().orElseThrow());
+    return stream.reports().values().stream()
+        .map(lines -> lines.stream().filter(line -> line.startsWith("kv")).count())
+        .toList();
+  }
+
+  private static long lease() {
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+    return LeaseGrpc.newBlockingStub(as(0, root)).leaseGrant(grant).getID();
+  }
+
+  private static BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals(
+      Channel node) {
+    return LeaseGrpc.newBlockingV2Stub(node).leaseKeepAlive();
+  }
+
+  private static long renew(
+      BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, long lease)
+      throws Exception {
+    stream.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+    return stream.read().getTTL();
+  }
+
+  @Test
+  void streamsOutlastTheDisablingAndEnablingOfAuth() throws Exception {
+    long lease = lease();
+    try (RecordedWatches ofUser = new RecordedWatches(as(1, user("ann", "a")));
+        RecordedWatches anonymous = new RecordedWatches(as(2))) {
+      watch(ofUser, "a");
+      auth("disable", "{}");
+      watch(anonymous, "a");
+      var renewals = renewals(as(1));
+      assertThat(renew(renewals, lease)).isEqualTo(600);
+      enable();
+
+      assertThat(eventsAfterPuts(ofUser, "a")).containsExactly(1L);
+      assertThat(eventsAfterPuts(anonymous, "a")).containsExactly(2L);
+      assertThat(renew(renewals, lease)).isEqualTo(600);
+      assertThat(watch(anonymous, "a").getCancelReason()).endsWith("user name is empty");
+    }
+  }
+
+  @Test
+  void revocationCancelsOnlyTheWatchOfItsKeys() throws Exception {
+    try (RecordedWatches stream = new RecordedWatches(as(1, user("bob", "b1", "b2")))) {
+      watch(stream, "b1");
+      long revoked = watch(stream, "b2").getWatchId();
+      grant("bob", "b3");
+      watch(stream, "b3");
+      revoke("bob", "b2");
+
+      assertThat(eventsAfterPuts(stream, "b2", "b1", "b3")).containsExactly(1L, 0L, 1L);
+      assertThat(stream.reports().get(revoked).getLast())
+          .contains("canceled true")
+          .endsWith("permission denied");
+
+      auth("user/delete", "{'name':'bob'}");
+      assertThat(eventsAfterPuts(stream, "b1", "b3")).containsExactly(1L, 0L, 1L);
+    }
+  }
+
+  @Test
+  void endedLoginRenewsLeasesButCreatesNoWatch() throws Exception {
+    String ended = user("cyd", "c");
+    long lease = lease();
+    put("c", lease);
+    try (RecordedWatches open = new RecordedWatches(as(0, ended))) {
+      watch(open, "c1");
+      auth("user/changepw", "{'name':'cyd','password':'new'}");
+
+      for (int node = 0; node < 3; node++) {
+        assertThat(renew(renewals(as(node, ended)), lease)).isEqualTo(600);
+        assertThat(renew(renewals(as(node, "of another server")), lease)).isEqualTo(600);
+        try (RecordedWatches stream = new RecordedWatches(as(node, ended))) {
+          assertThat(watch(stream, "c1").getCancelReason())
+              .isEqualTo("rpc error: code = Unauthenticated desc = etcdserver: invalid auth token");
+        }
+      }
+      assertThat(eventsAfterPuts(open, "c1")).containsExactly(1L);
+    }
+    revoke("cyd", "c");
+    assertThatThrownBy(() -> renew(renewals(as(0, ended)), lease))
+        .hasMessageContaining("permission denied");
+  }
+
+  @Test
+  void waitForALockOutlastsAChangeOfOtherPermissions() throws Exception {
+    String dan = user("dan", "d", "other");
+    LockRequest.Builder lock = LockRequest.newBuilder().setName(copyFromUtf8("d"));
+    var holder = LockGrpc.newBlockingStub(as(0, root));
+    var held = holder.lock(lock.setLease(lease()).build()).getKey();
+    var waiting = LockGrpc.newFutureStub(as(1, dan)).lock(lock.setLease(lease()).build());
+    RangeRequest all =
+        RangeRequest.newBuilder()
+            .setKey(copyFromUtf8("d/"))
+            .setRangeEnd(copyFromUtf8("d0"))
+            .build();
+    Await.until("dan waits", () -> KVGrpc.newBlockingStub(as(0, root)).range(all).getCount() == 2);
+
+    revoke("dan", "other");
+    holder.unlock(UnlockRequest.newBuilder().setKey(held).build());
+
+    assertThat(waiting.get().getKey().toStringUtf8()).startsWith("d/");
+  }
+
+  @Test
+  void watchOverHttpEndsOnlyWithThePermissionForItsKeys() throws Exception {
+    HttpRequest watch = request("/kv/e?watch", "Authorization", user("eve", "e", "other")).build();
+    Iterator<String> events =
+        http.send(watch, HttpResponse.BodyHandlers.ofLines())
+            .body()
+            .filter(line -> line.startsWith("event:"))
+            .iterator();
+
+    revoke("eve", "other");
+    put("e", 0);
+    assertThat(events.next()).isEqualTo("event: put");
+
+    revoke("eve", "e");
+    put("e", 0);
+    assertThatThrownBy(events::next).isInstanceOf(UncheckedIOException.class);
+  }
+
+  @Test
+  void loginArrivesInEachWayThatEtcdTakes() throws Exception {
+    String read = "{" + range("k") + "}";
+    for (String header :
+        List.of("Authorization", "Grpc-Metadata-Token", "Grpc-Metadata-Authorization")) {
+      for (String token : List.of(root, "Bearer " + root)) {
+        assertThat(post("/v3/kv/range", read, header, token).statusCode())
+            .as(header)
+            .isEqualTo(200);
+      }
+    }
+    RangeRequest range = RangeRequest.newBuilder().setKey(copyFromUtf8("k")).build();
+    assertThat(KVGrpc.newBlockingStub(as(0, root, "second")).range(range).getCount()).isZero();
+  }
+}
