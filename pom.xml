@@ -32,15 +32,15 @@
     <without.slow/>
     <!-- These have a run of their own, unless -Dtest names a test. -->
     <without.cpu-bound>cpu-bound</without.cpu-bound>
-    <!-- true with -Plong: tests that try many cases try more. See LongRuns. -->
-    <raftctl.long>false</raftctl.long>
+    <!-- With `full`, tests that try many cases try more. See the class Depth. -->
+    <raftctl.depth>usual</raftctl.depth>
     <skipTests>false</skipTests>
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
     <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
     <!-- The locale is the one that the program sets at its start. -->
-    <jvm.tests>-Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.long=${raftctl.long}</jvm.tests>
+    <jvm.tests>-Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
     <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
@@ -694,6 +694,8 @@
                   <move file="${built}" tofile="${raftctl.jar}" overwrite="true" force="true"/>
                   <move file="${built}.sha256" tofile="${raftctl.jar}.sha256" overwrite="true" force="true"/>
                 </sequential>
+                <!-- The launcher compares the sources with the time of the hash. -->
+                <touch file="${raftctl.jar}.sha256"/>
               </target>
             </configuration>
           </execution>
@@ -886,12 +888,11 @@
       </properties>
     </profile>
 
-    <!-- All tests, at their full length. With -Dgroups=long, only those that other builds leave out. -->
+    <!-- All tests. With -Dgroups=long, only those that other builds leave out. -->
     <profile>
       <id>long</id>
       <properties>
         <without.long/>
-        <raftctl.long>true</raftctl.long>
       </properties>
     </profile>
 
