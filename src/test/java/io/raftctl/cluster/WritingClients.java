@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Clients that each put one key after the other, and record every outcome. They pause between
-/// commands, except in long runs, because a constant load keeps all processors busy.
+/// commands, except at full depth, because a constant load keeps all processors busy.
 final class WritingClients implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

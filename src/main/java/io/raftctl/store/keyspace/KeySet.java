@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +18,17 @@ public final class KeySet {
 
   /// The sets that this one unites. Each has the first key of each of its parts, and the end after
   /// the last key; empty if the part has no end. The parts of one set do not touch.
-  private final List<TreeMap<Bytes, Bytes>> sets;
+  private final List<NavigableMap<Bytes, Bytes>> sets;
 
   private final boolean isAll;
 
-  private KeySet(List<TreeMap<Bytes, Bytes>> sets) {
+  private KeySet(List<NavigableMap<Bytes, Bytes>> sets) {
     this.sets = sets;
     this.isAll = covers(KeyRange.ALL);
   }
 
   public static KeySet of(Collection<KeyRange> ranges) {
-    TreeMap<Bytes, Bytes> parts = new TreeMap<>();
+    NavigableMap<Bytes, Bytes> parts = new TreeMap<>();
     ranges.stream()
         .sorted(Comparator.comparing(KeyRange::start))
         .forEach(range -> append(parts, range));
@@ -39,7 +40,7 @@ public final class KeySet {
     return new KeySet(all.stream().flatMap(set -> set.sets.stream()).toList());
   }
 
-  private static void append(TreeMap<Bytes, Bytes> parts, KeyRange range) {
+  private static void append(NavigableMap<Bytes, Bytes> parts, KeyRange range) {
     // Etcd has no empty key, so its ranges of all keys begin with the zero byte.
     Bytes start = range.start().equals(LOWEST) ? Bytes.EMPTY : range.start();
     Bytes end = endOf(range);
@@ -64,7 +65,7 @@ public final class KeySet {
 
   /// The end of a part with this key; null if the set lacks the key.
   private @Nullable Bytes endAfter(Bytes key) {
-    for (TreeMap<Bytes, Bytes> parts : sets) {
+    for (NavigableMap<Bytes, Bytes> parts : sets) {
       Map.Entry<Bytes, Bytes> part = parts.floorEntry(key);
       if (part != null && (part.getValue().isEmpty() || key.compareTo(part.getValue()) < 0)) {
         return part.getValue();
