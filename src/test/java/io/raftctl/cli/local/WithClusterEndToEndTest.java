@@ -191,12 +191,14 @@ class WithClusterEndToEndTest {
   void scriptOfFaultsRunsBesideTheCommandAndEndsWithIt() throws Exception {
     Files.writeString(
         folder.resolve("faults"),
-        "kill leader --for 100ms\n"
-            + "wait converged 1m\n"
-            + "put done yes\n"
-            + "sleep 1h\n"
-            + "# Too late:\n"
-            + "kill 1\n");
+        """
+        kill leader --for 100ms
+        wait converged 1m
+        put done yes
+        sleep 1h
+        # Too late:
+        kill 1
+        """);
     ProcessRun run =
         order(
                 "--faults",
