@@ -96,7 +96,7 @@ final class Registration implements AutoCloseable {
         followLog(status);
         if (known(status, leaderless)) {
           wasRecorded |= isCurrent && status.members().contains(served.id());
-        } else if (!keepsUpdates || !wasRecorded) {
+        } else if (!isUpdated(status)) {
           ask(status);
         }
       }
@@ -105,6 +105,14 @@ final class Registration implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       // The node was stopped during a request, so nobody waits for the answer.
     }
+  }
+
+  private boolean isUpdated(NodeStatus status) {
+    String recorded = status.members().addresses().get(served.id());
+    return keepsUpdates
+        && wasRecorded
+        && recorded != null
+        && !recorded.equals(knownMembers.own().toString());
   }
 
   /// Uses the address of this node in the log if the node listens there. The settings may still

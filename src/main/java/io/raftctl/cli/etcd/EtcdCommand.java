@@ -11,7 +11,10 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.NodeSettings;
+import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
@@ -26,8 +29,6 @@ import java.util.function.Consumer;
 /// standard error says when the node has reached its cluster, is ready or was removed, in the words
 /// for which start scripts wait.
 public final class EtcdCommand extends Subcommand {
-  private static final String REMOVED = "the member has been permanently removed from the cluster";
-
   private final EtcdFlags flags = new EtcdFlags(syntax);
 
   @Override
@@ -111,10 +112,18 @@ public final class EtcdCommand extends Subcommand {
                   notifySystemd(console.env().getOrDefault("NOTIFY_SOCKET", ""), log::warn);
                 },
                 Thread::startVirtualThread);
-    var _ = node.server().expelled().thenRun(() -> log.error(REMOVED));
+    var _ = node.server().expelled().thenAccept(reason -> logRemoval(reason, settings.id(), log));
     return node.awaitFailure(
         "to use it again, remove it if it is still listed, delete its data directory, and run"
             + " 'etcdctl member add'");
+  }
+
+  /// Start scripts delete the data directory after this line, so other refusals do not get it.
+  private static void logRemoval(String reason, NodeId id, NodeLog log) {
+    if (reason.contains(MembershipChange.refusalOfRemoved(id))
+        || reason.contains(MembershipChange.refusalAfterLostDisk(id))) {
+      log.error("the member has been permanently removed from the cluster");
+    }
   }
 
   private static void notifySystemd(String socket, Consumer<String> log) {
@@ -130,8 +139,10 @@ public final class EtcdCommand extends Subcommand {
   /// Warns of ports that other hosts reach without a certificate; empty if there are none.
   static String warning(NodeSettings settings) {
     List<Address> open = new ArrayList<>();
-    if (settings.tls() == null) {
+    NodeTls tls = settings.tls();
+    if (tls == null || tls.identity().files().rules().trustsAll()) {
       open.add(settings.listen());
+      open.addAll(settings.etcd().members());
     }
     for (Listener port : settings.etcd().clients()) {
       if (!port.needsCertificate()) {

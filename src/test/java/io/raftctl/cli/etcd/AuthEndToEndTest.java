@@ -302,4 +302,25 @@ class AuthEndToEndTest {
     members.awaitLog(3, "ready to serve");
     assertThat(status(members.client(3), "/v1/log", "")).isEqualTo("403");
   }
+
+  @Test
+  void commandsLogInAgainAfterTheLifetimeOfTheirLogin() throws Exception {
+    members.flags = List.of("--auth-token=jwt,sign-method=HS256,ttl=3s");
+    enable();
+    String ann = " --user ann --password-file ann";
+    // The command ends when a login that is newer than that of the lock has expired.
+    Files.writeString(
+        folder.resolve("outlast"),
+        """
+        token=$(curl -s -d '{"name":"ann","password":"open"}' %s/v3/auth/authenticate |
+          sed 's/.*"token":"//; s/".*//')
+        while curl -fso /dev/null -H "Authorization: $token" %1$s/kv/app/a; do sleep 0.1; done
+        """
+            .formatted(members.client(1)));
+
+    NodeProcesses commands = new NodeProcesses(folder, List.of(members.client(1)));
+    commands.command(("lock app/l" + ann + " -- sh outlast").split(" ")).run().assertExit(0);
+
+    assertThat(members.ctl(ANN + "get app/l --prefix")).as("the lock is released").isEmpty();
+  }
 }

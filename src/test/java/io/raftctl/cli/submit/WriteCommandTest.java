@@ -3,6 +3,7 @@ package io.raftctl.cli.submit;
 import static io.raftctl.client.ScriptedNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.CommandSize;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
@@ -91,7 +92,7 @@ class WriteCommandTest {
     assertThat(shell.reading("v").run("cas", "k", "-", "-"))
         .isEqualTo(
             usage("only one value can be standard input; write -- before a value that is a dash"));
-    assertThat(shell.reading("v".repeat(3 << 20)).run("put", "k", "-"))
+    assertThat(shell.reading("v".repeat(CommandSize.BYTES_MAX + 1)).run("put", "k", "-"))
         .isEqualTo(usage("standard input is too large for a value; split it"));
     byte[] bytes = {'a', (byte) 0xff, 'b'};
     assertThat(

@@ -266,13 +266,39 @@ class OneNodeTest {
 
   /// Sends a request in JSON.
   private RouteResponse answer(Credentials client, String path, String body) throws Exception {
+    return answer(request("POST", path, Map.of(), client, body));
+  }
+
+  private RouteResponse answer(RouteRequest request) throws Exception {
     return new JsonGateway(
             one.services.etcdMethods(),
             TestAccess.of(one.node, false, _ -> {}),
             one.services.requirement(),
             one.services.reports())
-        .answer(request("POST", path, Map.of(), client, body), Caller.NODE)
+        .answer(request, Caller.NODE)
         .get(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void gatewayRefusesAClientThatRequiresALeaderWithoutOne() throws Exception {
+    one.node.role = "follower";
+    one.node.leader = null;
+    RouteRequest plain = request("POST", "", Map.of(), new Credentials(null, null, true), "");
+    RouteRequest status =
+        new RouteRequest(
+            "POST",
+            "/v3/maintenance/status",
+            Map.of(),
+            List.of(),
+            plain.provenance(),
+            plain.client(),
+            Map.of("Grpc-Metadata-Hasleader", "true"),
+            plain.body(),
+            _ -> {},
+            plain.memory());
+
+    assertThat(answer(plain.client(), status.path(), "").status()).isEqualTo(200);
+    assertThat(new String(answer(status).body(), UTF_8)).contains("etcdserver: no leader");
   }
 
   private int health(Map<String, String> query) throws Exception {
