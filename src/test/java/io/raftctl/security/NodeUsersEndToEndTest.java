@@ -139,19 +139,22 @@ class NodeUsersEndToEndTest {
   }
 
   @Test
-  void waitForALockLeavesNoKeyAfterAChangeOfThePermissions() {
-    String lock = "{'name':'" + base64("a") + "','lease':%d}";
+  void waitForALockLeavesNoKeyAfterTheLossOfItsPermission() {
+    grant("x", "y");
+    String lock = "{'name':'" + base64("x") + "','lease':%d}";
     done(leader, root, "/v3/lease/grant", "{'TTL':600,'ID':1}");
     done(leader, ann, "/v3/lease/grant", "{'TTL':600,'ID':2}");
     done(leader, root, "/v3/lock/lock", lock.formatted(1));
     var waiting = start(leader, ann, "/v3/lock/lock", lock.formatted(2));
-    Await.until("ann waits", () -> status(leader, root, "/kv/a/2") == 200);
+    Await.until("ann waits", () -> status(leader, root, "/kv/x/2") == 200);
 
-    grant("x", "y");
-    done(leader, root, "/v3/lock/unlock", "{'key':'%s'}".formatted(base64("a/1")));
+    manage(
+        "role/revoke",
+        "{'role':'app','key':'%s','range_end':'%s'}".formatted(base64("x"), base64("y")));
+    done(leader, root, "/v3/lock/unlock", "{'key':'%s'}".formatted(base64("x/1")));
 
-    assertThat(waiting.join().body()).contains("revision of auth store is old", "\"code\":14");
-    Await.until("the key is deleted", () -> status(leader, root, "/kv/a/2") == 404);
+    assertThat(waiting.join().body()).contains("permission denied");
+    Await.until("the key is deleted", () -> status(leader, root, "/kv/x/2") == 404);
   }
 
   @Test
