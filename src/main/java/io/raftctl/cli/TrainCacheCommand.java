@@ -111,7 +111,8 @@ final class TrainCacheCommand extends Subcommand {
     Path data = Files.createTempDirectory("raftctl-train-");
     try {
       if (FOR_NODES.equals(kind.getValue())) {
-        trainForNodes(data);
+        boolean isQuick = "quick".equals(report.console().env().get("RAFTCTL_AOT"));
+        trainForNodes(data, isQuick ? 1 : REQUESTS);
       } else {
         trainForCommands(data, FOR_TLS.equals(kind.getValue()));
       }
@@ -125,7 +126,7 @@ final class TrainCacheCommand extends Subcommand {
 
   /// Two nodes, so that the classes for elections and messages between nodes are recorded too. They
   /// use plain text first, and then TLS.
-  private static void trainForNodes(Path data)
+  private static void trainForNodes(Path data, int requests)
       throws StartException, ClusterException, IOException, InterruptedException {
     Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
@@ -136,8 +137,8 @@ final class TrainCacheCommand extends Subcommand {
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
         runCommands(endpoint, data);
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
-        putUnderLoad(both, false);
-        putUnderLoad(both, true);
+        putUnderLoad(both, false, requests);
+        putUnderLoad(both, true, requests);
       }
       TlsIdentity.useInProcess(identity);
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
@@ -147,11 +148,13 @@ final class TrainCacheCommand extends Subcommand {
   }
 
   /// @param isEtcd whether the clients speak etcd's protocol
-  private static void putUnderLoad(Endpoints nodes, boolean isEtcd) throws InterruptedException {
+  private static void putUnderLoad(Endpoints nodes, boolean isEtcd, int requests)
+      throws InterruptedException {
     Duration round = Duration.ofSeconds(1);
-    Load load = new Load(isEtcd, CLIENTS, 1, 2000, 16, 256, 10, 1, 0, Duration.ZERO, round);
+    int keys = Math.min(requests, 2000);
+    Load load = new Load(isEtcd, CLIENTS, 1, keys, 16, 256, 10, 1, 0, Duration.ZERO, round);
     Deadline deadline = Deadline.after(LOAD_TIME_MAX);
-    for (long done = 0; done < REQUESTS && !deadline.isOver(); ) {
+    for (long done = 0; done < requests && !deadline.isOver(); ) {
       try {
         done += new LoadRun(load, null).run(nodes, LOAD_TIME_MAX).done();
       } catch (ClusterException e) {

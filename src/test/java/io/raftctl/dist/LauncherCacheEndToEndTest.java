@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests how `dist/raftctl` creates and uses its AOT caches. A training runs with the lowest
-/// priority, so it may take long on a busy machine.
+/// Tests how `dist/raftctl` creates and uses its AOT caches.
 @Timeout(300)
 @EndToEnd
 class LauncherCacheEndToEndTest extends InstalledLauncher {
@@ -74,9 +75,16 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
         trained, Files.createDirectories(folder).resolve(trained.getFileName().toString()));
   }
 
-  /// Makes a Java home that adds the arguments of each run to [#calls()].
+  /// Makes a Java home that adds the arguments of each run to [#calls()]. Its training only copies
+  /// a cache.
   private Path recordingJava() throws IOException {
-    return fakeJavaHome("echo \"$*\" >>'" + calls() + "'; exec '" + JAVA_25 + "/bin/java' \"$@\"");
+    return fakeJavaHome(
+        """
+        echo "$*" >>'%s'
+        case $1 in -XX:AOTCacheOutput=*) exec cp '%s' "${1#*=}" ;; esac
+        exec '%s/bin/java' "$@"
+        """
+            .formatted(calls(), Launcher.commandCache(), JAVA_25));
   }
 
   private Path calls() {
@@ -93,14 +101,21 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
     return Path.of(caches().getFirst() + ".lock");
   }
 
-  /// The training goes on even if the folder in which it began is removed.
+  /// The training goes on even if the folder in which it began is removed. It ignores
+  /// `RAFTCTL_BASE_PORT`, because a user's first cluster may start at these ports meanwhile.
   @Test
   @LongRun
   void firstRunTrainsTheCache() throws Exception {
     Files.createDirectories(
         cache.resolve("raftctl")); // Created with wider permissions than the launcher uses.
     Path folder = Files.createDirectory(temp.resolve("removed"));
-    assertThat(traced(folder).run().err()).doesNotContain("-XX:AOTCache=");
+    assertThat(
+            traced(folder)
+                .with("RAFTCTL_AOT", "quick")
+                .with("RAFTCTL_BASE_PORT", "no port")
+                .run()
+                .err())
+        .doesNotContain("-XX:AOTCache=");
     Files.delete(folder);
     awaitOneCache();
     assertThat(Files.getPosixFilePermissions(cache.resolve("raftctl")))
@@ -110,14 +125,6 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
     assertThat(run.err()).contains("-XX:AOTCache=" + caches().getFirst());
     assertThat(run.out()).hasLineCount(1);
     assertThat(trainings()).isZero();
-  }
-
-  /// A user's first cluster may start at the ports of this variable meanwhile.
-  @Test
-  @LongRun
-  void trainingIgnoresTheUsersPorts() throws Exception {
-    ProcessRun run = raftctl("train-cache").with("RAFTCTL_BASE_PORT", "no port").run();
-    assertThat(run.exit()).as(run.err()).isZero();
   }
 
   /// Java would run the machine code of a cache on any processor, also on one that lacks some of
@@ -163,6 +170,19 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
     assertThat(runs).allMatch(run -> run.out().lines().count() == 1);
     awaitOneCache();
     assertThat(trainings()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', -XX:+AOTRecordTraining, true", "quick, -XX:-AOTRecordTraining, false"})
+  void onlyTheFullTrainingHasProfilesAndTheLowestPriority(
+      String mode, String option, boolean isLowest) throws Exception {
+    Path home =
+        fakeJavaHome("case $* in *train-cache*) echo \"$(nice) $*\" >'" + calls() + "';; esac");
+    raftctl("node").with("RAFTCTL_AOT", mode).with("RAFTCTL_JAVA_HOME", home.toString()).run();
+
+    assertThat(trainings()).isOne();
+    assertThat(calls()).content().contains(option);
+    assertThat(Files.readString(calls()).startsWith("19 ")).isEqualTo(isLowest);
   }
 
   @Test
@@ -212,7 +232,8 @@ class LauncherCacheEndToEndTest extends InstalledLauncher {
     Files.setLastModifiedTime(launcher.resolveSibling("raftctl.jar"), FileTime.from(later));
     Files.setLastModifiedTime(hash, FileTime.from(later));
 
-    assertThat(traced().run().err()).doesNotContain("-XX:AOTCache=");
+    Order order = traced().with("RAFTCTL_JAVA_HOME", recordingJava().toString());
+    assertThat(order.run().err()).doesNotContain("-XX:AOTCache=");
     Await.until(
         "the new cache has replaced the old",
         TRAINING_MAX,
