@@ -54,9 +54,18 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
     jvm = List.copyOf(jvm);
   }
 
-  /// Nodes that start quickly and need little memory.
+  /// Nodes that start quickly and need little memory. The options in `RAFTCTL_NODE_JAVA_OPTS` come
+  /// last, so they win.
   public static JavaNodeProgram small() {
-    return new JavaNodeProgram(SMALL);
+    List<String> options = new ArrayList<>(SMALL);
+    String own = System.getenv().getOrDefault("RAFTCTL_NODE_JAVA_OPTS", "").strip();
+    if (choosesCollector(own)) {
+      options.removeIf(JavaNodeProgram::choosesCollector);
+    }
+    if (!own.isEmpty()) {
+      options.addAll(List.of(own.split("\\s+")));
+    }
+    return new JavaNodeProgram(options);
   }
 
   /// Nodes with the options of this process. The launcher gives `bench` the same ones as a node.
