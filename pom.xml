@@ -39,8 +39,10 @@
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
     <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
+    <!-- Only Javas for Linux know the option for huge pages. -->
+    <jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</jvm.pages>
     <!-- The locale is the one that the program sets at its start. -->
-    <jvm.tests>-Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
+    <jvm.tests>${jvm.pages} -Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
     <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
@@ -452,7 +454,7 @@
             </goals>
             <configuration>
               <excludedGroups>!cpu-bound,${without.long}</excludedGroups>
-              <argLine>${jvm.tests} -XX:+UseParallelGC</argLine>
+              <argLine>${jvm.tests} -XX:+UseParallelGC -Xmn1g -XX:InlineSmallCode=600 -XX:FreqInlineSize=100 -XX:MaxInlineLevel=6</argLine>
               <properties>
                 <configurationParameters>
                   junit.jupiter.execution.parallel.enabled=true
@@ -489,6 +491,8 @@
           <!-- Two processes, as most tests wait for elections and time limits half of the time. Each has
                ports of its own for local clusters. -->
           <forkCount>2</forkCount>
+          <!-- The tests of torture are the longest, and must not be the last. -->
+          <runOrder>reversealphabetical</runOrder>
           <environmentVariables>
             <RAFTCTL_BASE_PORT>7${surefire.forkNumber}01</RAFTCTL_BASE_PORT>
             <XDG_CACHE_HOME>${project.basedir}/target/launcher-caches</XDG_CACHE_HOME>
@@ -928,6 +932,7 @@
       <id>mutants</id>
       <properties>
         <test>MutantRun</test>
+        <raftctl.depth>full</raftctl.depth>
         <skip.cpu-bound>true</skip.cpu-bound>
         <skipITs>true</skipITs>
       </properties>

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,11 +42,10 @@ class ExecEndToEndTest {
   private NodeProcesses shell;
   private final List<Process> nodes = new ArrayList<>();
 
-  @BeforeEach
-  void startThree() throws Exception {
-    addresses = FreePorts.addresses(3);
+  private void startCluster(int count) throws Exception {
+    addresses = FreePorts.addresses(count);
     shell = new NodeProcesses(folder, addresses);
-    for (int id = 1; id <= 3; id++) {
+    for (int id = 1; id <= count; id++) {
       nodes.add(start(id));
     }
     Await.until("somebody leads", () -> !shell.leader().isEmpty());
@@ -61,6 +59,7 @@ class ExecEndToEndTest {
   @Test
   @LongRun
   void stateSurvivesTheProgramAndTheLeader() throws Exception {
+    startCluster(3);
     shell.assertOk("5\n", "submit", "5");
     String leader = shell.awaitLeader();
     long program = program(leader);
@@ -84,6 +83,7 @@ class ExecEndToEndTest {
   @Test
   @LongRun
   void hangingProgramDelaysOnlyCommands() throws Exception {
+    startCluster(3);
     shell.assertOk("5\n", "submit", "5");
     String leader = shell.awaitLeader();
     String term = term();
@@ -108,6 +108,7 @@ class ExecEndToEndTest {
   @Test
   @LongRun
   void differentRepliesAreReported() throws Exception {
+    startCluster(2);
     shell.assertOk("5\n", "submit", "5");
     String leader = shell.awaitLeader();
     shell.assertOk("I am " + leader + "\n", "submit", "who");
@@ -123,6 +124,7 @@ class ExecEndToEndTest {
   @Test
   @LongRun
   void unsupportedRequestsAreRefused() throws Exception {
+    startCluster(1);
     ProcessRun read = shell.run("get", "x");
     read.assertExit(2);
     assertThat(read.err()).hasLineCount(1).contains("does not support reads; submit it as");

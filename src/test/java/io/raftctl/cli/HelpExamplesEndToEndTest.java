@@ -232,8 +232,8 @@ class HelpExamplesEndToEndTest {
       return shorter;
     }
     return example.contains(" -e ")
-        ? with(shorter, "--rounds 1", "--nemesis partition")
-        : with(shorter, "--rounds 1", "--nemesis pause", "-n 1");
+        ? with(shorter, "--rounds 1", "--nemesis partition", "--rate 100")
+        : with(shorter, "--rounds 1", "--nemesis pause", "--rate 100", "-n 1");
   }
 
   /// Adds the options to the first command, except those that the example already has.
@@ -278,7 +278,6 @@ class HelpExamplesEndToEndTest {
         .with("PATH", folder.resolve("fakes") + ":" + path)
         .with("HOME", folder.toString())
         .with("BROWSER", "true")
-        .with("RAFTCTL_JAVA_OPTS", "-XX:TieredStopAtLevel=1") // Faster for runs that are short.
         .with("XDG_STATE_HOME", folder.resolve("state").toString())
         .with("RAFTCTL_ENDPOINTS", String.join(",", addresses.subList(0, 3)));
   }

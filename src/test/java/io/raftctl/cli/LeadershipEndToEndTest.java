@@ -56,7 +56,12 @@ class LeadershipEndToEndTest {
   }
 
   @Test
-  void leadershipGoesToTheNamedNode() throws Exception {
+  void leadershipGoesOnlyToANamedMember() throws Exception {
+    shell.run("leader", "transfer", "9").assertExit(2);
+    shell.run("leader", "transfer", "all").assertExit(2);
+    shell.run("leader", "depose").assertExit(2);
+    assertThat(shell.leader()).isEqualTo("1");
+
     shell.assertOk("3 leads term 2\n", "leader", "transfer", "3");
     shell.assertOk("3 leads term 2\n", "leader", "transfer", "3");
     shell.assertOk("{\"leader\":\"2\",\"term\":3}\n", "leader", "transfer", "2", "-o", "json");
@@ -72,15 +77,6 @@ class LeadershipEndToEndTest {
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).hasLineCount(1).contains("node 1 still leads after 3s");
     shell.assertOk("OK\n", "put", "k", "v");
-    assertThat(shell.leader()).isEqualTo("1");
-  }
-
-  @Test
-  @LongRun
-  void unknownNodeIsRefused() throws Exception {
-    shell.run("leader", "transfer", "9").assertExit(2);
-    shell.run("leader", "transfer", "all").assertExit(2);
-    shell.run("leader", "depose").assertExit(2);
     assertThat(shell.leader()).isEqualTo("1");
   }
 

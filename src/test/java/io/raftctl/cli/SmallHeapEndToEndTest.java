@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Launcher;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ class SmallHeapEndToEndTest {
           "1",
           shell
               .command("node", "--listen=" + address, "--http=127.0.0.1:0", "--ready-file=1.ready")
-              .with("RAFTCTL_JAVA_OPTS", "-Xmx64m " + NodeProcesses.SHORT_LIVED));
+              .with("RAFTCTL_JAVA_OPTS", "-Xmx64m " + Launcher.SHORT_LIVED));
       String value = "x".repeat(10_000);
       String puts =
           IntStream.range(0, KEYS)

@@ -14,6 +14,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A key that one client after the other increments, with many increments in flight. No other
@@ -25,7 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class CountedKey {
   private static final int UNDER_WAY = 8;
 
+  /// A single thread sends all increments, so that their order is that of [#outcomes].
+  private static final ScheduledExecutorService SENDER =
+      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+
   private final String key;
+  private final int pauseMillis;
 
   /// The results of all applied increments, of all clients so far.
   private final SortedSet<Long> numbers = new TreeSet<>();
@@ -38,8 +46,10 @@ final class CountedKey {
   private long acknowledged; // Guarded by this.
   private boolean stopped; // Guarded by this.
 
-  CountedKey(String key) {
+  /// @param pauseMillis between the outcome of an increment and the next increment
+  CountedKey(String key, int pauseMillis) {
     this.key = key;
+    this.pauseMillis = pauseMillis;
   }
 
   /// The number of acknowledged increments of all clients so far.
@@ -53,10 +63,11 @@ final class CountedKey {
       assertThat(underWay).isZero();
       outcomes.clear();
       stopped = false;
+      underWay = UNDER_WAY;
     }
     StreamClient client = new StreamClient(endpoints, timeout);
     for (int i = 0; i < UNDER_WAY; i++) {
-      next(client);
+      SENDER.execute(() -> next(client));
     }
     return client;
   }
@@ -110,9 +121,10 @@ final class CountedKey {
     int place;
     synchronized (this) {
       if (stopped) {
+        underWay--;
+        notifyAll();
         return;
       }
-      underWay++;
       place = outcomes.size();
       outcomes.add(null);
     }
@@ -123,10 +135,9 @@ final class CountedKey {
   private void answered(StreamClient client, int place, Outcome outcome) {
     synchronized (this) {
       outcomes.set(place, outcome);
-      underWay--;
+
       acknowledged += outcome instanceof Outcome.Done ? 1 : 0;
-      notifyAll();
     }
-    next(client);
+    var _ = SENDER.schedule(() -> next(client), pauseMillis, TimeUnit.MILLISECONDS);
   }
 }

@@ -25,26 +25,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Five real processes are killed and partitioned under load. Afterwards all nodes have the same
-/// log, which contains all acknowledged writes.
+/// Real processes are killed and partitioned under load. Afterwards all nodes have the same log,
+/// which contains all acknowledged writes.
 @Timeout(300)
 @EndToEnd
 class CrashEndToEndTest {
-  private static final int NODES = 5;
+
   private static final int KILLS = Depth.count(2, 4);
   private static final Duration WAIT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
   private LocalCluster cluster;
 
-  @BeforeEach
-  void start() throws Exception {
-    cluster = JarNodeProgram.start(folder, NODES);
+  private void start(int nodes) throws Exception {
+    cluster = JarNodeProgram.start(folder, nodes);
     awaitLeader();
   }
 
@@ -56,6 +54,7 @@ class CrashEndToEndTest {
   @Test
   @LongRun
   void killsLoseNoAcknowledgedWrite() throws Exception {
+    start(Depth.count(3, 5));
     WriteOutcomes writes;
     try (WritingClients load = new WritingClients(endpoints(cluster.nodes()), 16)) {
       for (int kill = 1; kill <= KILLS; kill++) {
@@ -82,6 +81,7 @@ class CrashEndToEndTest {
   @Test
   @LongRun
   void isolatedLeaderAcknowledgesNothing() throws Exception {
+    start(5);
     WriteOutcomes cutOff;
     WriteOutcomes connected;
     long committedAtTheCut;

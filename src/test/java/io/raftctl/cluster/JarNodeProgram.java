@@ -46,6 +46,9 @@ final class JarNodeProgram implements NodeProgram {
     words.addAll(
         program,
         List.of("-XX:AOTCache=" + Launcher.nodeCache(), "-jar", System.getProperty("raftctl.jar")));
+    if (!Launcher.LOCAL_NODES.isEmpty()) {
+      words.addAll(program, List.of(Launcher.LOCAL_NODES.split(" ")));
+    }
     return words;
   }
 }

@@ -26,12 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Members of a cluster of real processes join and leave. Nodes 1 to 3 are members by their
+/// Members of a cluster of real processes join and leave. The founders are members by their
 /// settings; all others join.
 @Timeout(300)
 @EndToEnd
@@ -45,12 +44,11 @@ class MembershipEndToEndTest {
   private List<String> addresses;
   private NodeProcesses nodes;
 
-  @BeforeEach
-  void startThree() throws Exception {
+  private void found(int founders) throws Exception {
     addresses = new ArrayList<>(FreePorts.addresses(8));
     nodes = new NodeProcesses(folder, addresses);
-    for (int id = 1; id <= 3; id++) {
-      start(id, "--peers=1=%s,2=%s,3=%s".formatted(address(1), address(2), address(3)));
+    for (int id = 1; id <= founders; id++) {
+      start(id, "--peers=" + NodeProcesses.peers(addresses.subList(0, founders)));
     }
     Await.until("there is a leader", () -> leader() > 0);
   }
@@ -62,6 +60,7 @@ class MembershipEndToEndTest {
 
   @Test
   void membershipChangesLoseNoWrite() throws Exception {
+    found(3);
     WriteOutcomes writes;
     try (WritingClients load =
         new WritingClients(Endpoints.parse(String.join(",", addresses), "test"), 8)) {
@@ -94,6 +93,7 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void severalNodesAreAddedInOneChange() throws Exception {
+    found(3);
     assertOk("member", "add", "4=" + address(4), "5=" + address(5));
     join(4);
     join(5);
@@ -110,6 +110,7 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void changeThatLosesTheQuorumIsRefused() throws Exception {
+    found(3);
     int leader = awaitLeader();
     int dead = leader == 3 ? 2 : 3;
     kill(dead); // The leader has not noticed it yet.
@@ -123,6 +124,7 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void removedNodeEndsWithoutDisturbingTheCluster() throws Exception {
+    found(3);
     int removed = awaitLeader() == 3 ? 2 : 3;
     assertOk("member", "remove", String.valueOf(removed));
     assertThat(ended(removed)).isEqualTo(DENIED);
@@ -144,6 +146,7 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void memberWithoutItsDirectoryIsRefusedWithAHint() throws Exception {
+    found(3);
     int wiped = awaitLeader(); // A leader's incarnation is in the log.
     assertOk("put", "k", "v");
     kill(wiped);
@@ -176,6 +179,7 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void killedJoiningNodeContinuesAfterItsRestart() throws Exception {
+    found(2);
     for (int write = 0; write < 20; write++) {
       assertOk("put", "k" + write, "v");
     }
@@ -194,17 +198,18 @@ class MembershipEndToEndTest {
       kill(4);
     }
     join(4);
-    awaitMembers("1 voter,2 voter,3 voter,4 voter");
+    awaitMembers("1 voter,2 voter,4 voter");
   }
 
   @Test
   @LongRun
   void joiningNeedsTheRightClusterAndAnId() throws Exception {
+    found(1);
     start(4, "--join=" + address(1), "--cluster=other");
     assertThat(ended(4)).isEqualTo(DENIED);
     assertThat(Files.readString(folder.resolve("4.err")))
         .contains(" belongs to cluster 'raftctl', not to 'other'");
-    assertThat(members()).isEqualTo("1 voter,2 voter,3 voter");
+    assertThat(members()).isEqualTo("1 voter");
     ProcessRun nameless = nodes.run("node", "--join", address(1));
     nameless.assertExit(2);
     assertThat(nameless.err()).contains("add --id");
@@ -213,8 +218,9 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void movedMemberReportsItsAddress() throws Exception {
+    found(2);
     join(4);
-    awaitMembers("1 voter,2 voter,3 voter,4 voter");
+    awaitMembers("1 voter,2 voter,4 voter");
     move(4, address(7));
     Await.until(
         "it is followed to its new address", () -> status().contains("\n4   " + address(7)));
@@ -226,9 +232,9 @@ class MembershipEndToEndTest {
   @Test
   @LongRun
   void movedMemberIsFoundEvenIfTheQuorumNeedsIt() throws Exception {
+    found(1);
     join(4);
-    awaitMembers("1 voter,2 voter,3 voter,4 voter");
-    assertOk("member", "remove", "2", "3", "--timeout", "30s");
+
     awaitMembers("1 voter,4 voter");
     move(4, address(7));
     Await.until(

@@ -12,6 +12,7 @@ import io.raftctl.client.stream.StreamClient;
 import io.raftctl.cluster.observed.Parallel;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.CuttableDisk;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EndToEnd
 class PowerLossEndToEndTest {
   private static final String CUTS = System.getProperty("power.cuts");
-  private static final String FEW_CUTS = "2,1";
+  private static final String FEW_CUTS = Depth.IS_FULL ? "10,5" : "2,1";
   private static final Duration WAIT = Duration.ofSeconds(60);
 
   /// The time after which a node that has not ended by itself is killed.
@@ -67,7 +68,9 @@ class PowerLossEndToEndTest {
   private final Map<String, CuttableDisk> disks = new ConcurrentSkipListMap<>();
   private final Map<String, Integer> ends = new ConcurrentSkipListMap<>();
   private final List<CountedKey> counted =
-      IntStream.rangeClosed(1, 4).mapToObj(number -> new CountedKey("counted-" + number)).toList();
+      IntStream.rangeClosed(1, 4)
+          .mapToObj(number -> new CountedKey("counted-" + number, 0))
+          .toList();
   private final BulkyKey bulky = new BulkyKey();
   private final List<StreamClient> clients = new ArrayList<>();
   private LocalCluster cluster;

@@ -6,6 +6,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.FreePorts;
@@ -211,22 +212,31 @@ class TlsEndToEndTest {
       start(id);
     }
     nodes.awaitLeader();
+    // The stream writes until the test creates the file `enough`.
     Order stream =
-        nodes.script("seq 1 100000 | sed 's/.*/incr n/' | \"$RAFTCTL\" submit - --timeout 20s");
+        nodes.script(
+            """
+            until [ -e enough ]; do yes 'incr n' | head -n %d; sleep 0.1; done |
+              tee sent | "$RAFTCTL" submit - --timeout 20s
+            """
+                .formatted(Depth.count(10, 200)));
     Process writes = stream.start(folder.resolve("out"), folder.resolve("err"));
     for (String mode : List.of("accept", "prefer")) {
       for (String id : List.of("1", "2", "3")) {
         restart(id, with(files(id), "--tls-mode=" + mode));
-        Await.until("node " + id + " is back", () -> run(files("ann"), "status").exit() == 0);
+        Await.until("node " + id + " is back", () -> nodes.run("status").exit() == 0);
       }
+      Await.until("TLS is served", () -> run(files("ann"), "status").exit() == 0);
     }
+    Files.createFile(folder.resolve("enough"));
     assertThat(writes.waitFor()).as(Files.readString(folder.resolve("err"))).isZero();
     for (String id : List.of("1", "2", "3")) {
       restart(id, with(files(id)));
     }
+    int sent = Files.readAllLines(folder.resolve("sent")).size();
     Await.until(
         "all increments are applied",
-        () -> run(files("ann"), "get", "n").equals(new ProcessRun(0, "100000\n", "")));
+        () -> run(files("ann"), "get", "n").equals(new ProcessRun(0, sent + "\n", "")));
     run(List.of(), "get", "n").assertExit(5);
   }
 }

@@ -21,6 +21,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ReleasedJar;
@@ -52,7 +53,7 @@ class UpgradeEndToEndTest {
 
   @TempDir private Path folder;
   private final Set<String> upgraded = new TreeSet<>();
-  private final CountedKey counted = new CountedKey("counted");
+  private final CountedKey counted = new CountedKey("counted", Depth.count(50, 0));
   private Path released;
   private Path certificates;
   private LocalCluster cluster;
@@ -165,7 +166,8 @@ class UpgradeEndToEndTest {
 
   private void awaitWrites() {
     long before = counted.acknowledged();
-    Await.until("writes are acknowledged", () -> counted.acknowledged() > before + 500);
+    Await.until(
+        "writes are acknowledged", () -> counted.acknowledged() > before + Depth.count(100, 500));
   }
 
   /// The nodes of 0.2.0 could not read the entry, and would admit everybody.

@@ -21,7 +21,7 @@ final class WritingClients implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Executor AFTER_A_PAUSE =
-      CompletableFuture.delayedExecutor(Depth.count(10, 0), TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(Depth.count(50, 0), TimeUnit.MILLISECONDS);
 
   private final StreamClient client;
   private final String name = Long.toHexString(System.nanoTime());

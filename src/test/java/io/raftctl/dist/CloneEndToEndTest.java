@@ -2,6 +2,7 @@ package io.raftctl.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @EndToEnd
 class CloneEndToEndTest {
   private static final Duration BUILD_MAX = Duration.ofMinutes(20);
+
+  private static final String TRAINING = Depth.IS_FULL ? "" : "RAFTCTL_AOT=quick ";
 
   @TempDir private Path temp;
   private Path home;
@@ -52,9 +55,9 @@ class CloneEndToEndTest {
     String session = "printf 'put greeting hello\\nget greeting\\n' | ";
     assertThat(succeed(clone, session + "./dist/raftctl local-cluster")).isEqualTo("OK\nhello\n");
 
-    assertThat(succeed(clone, "./dist/install")).contains(" is installed: " + home);
+    assertThat(succeed(clone, TRAINING + "./dist/install")).contains(" is installed: " + home);
     succeed(temp, "rm -rf raftctl");
-    assertThat(succeed(temp, session + "home/.local/bin/raftctl local-cluster --ephemeral"))
+    assertThat(succeed(temp, session + "home/.local/bin/raftctl local-cluster -n 1 --ephemeral"))
         .isEqualTo("OK\nhello\n");
   }
 }

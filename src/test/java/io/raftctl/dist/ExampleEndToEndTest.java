@@ -36,6 +36,8 @@ class ExampleEndToEndTest {
     ProcessRun run =
         Order.of(project, command.toArray(String[]::new))
             .with(Launcher.environment())
+            .with("RAFTCTL_AOT", "off") // The training would outlast the tests.
+            .with("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
             .run(BUILD_MAX);
     run.assertExit(0);
   }

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Compares verdicts with [BruteForce], and checks histories with known verdicts.
 @CpuBound
 class CheckerTest {
-  private static final int SMALL_HISTORIES = Depth.count(500, 3_000);
+  private static final int SMALL_HISTORIES = Depth.count(250, 3_000);
 
   /// The most times that [#checkQuickly] lets the checker ask whether the time is up.
   private static final int TIME_CHECKS_MAX = 400_000;

@@ -1,6 +1,7 @@
 package io.raftctl.mutants;
 
 import io.raftctl.cli.Main;
+import io.raftctl.testing.Depth;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -118,6 +119,7 @@ record MutantTester(Path root, Path folder, String classPath, Duration limit) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-ea", "-XX:+UseSerialGC", "-Xmx1g"));
+    command.add("-XX:TieredStopAtLevel=" + Depth.count(1, 4));
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-Draftctl.basedir=" + root, "-Draftctl.depth=full"));
     command.addAll(List.of("-cp", classes + File.pathSeparator + classPath));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -70,7 +71,7 @@ class RaftDistanceTest {
       measure(cluster, roundTripTicks);
       pass(cluster, 400, roundTripTicks);
       long term = leader(cluster).raft().term();
-      pass(cluster, 2_000, roundTripTicks);
+      pass(cluster, Depth.count(500, 2_000), roundTripTicks);
       assertThat(leader(cluster).raft().term()).isEqualTo(term);
     }
   }

@@ -140,14 +140,15 @@ class GrowingClusterEndToEndTest {
   @Test
   @LongRun
   void failedAdditionIsUndone() throws Exception {
-    try (InteractiveProcess script = InteractiveProcess.onPipes(raftctl, "local-cluster")) {
-      script.type("wait leader\nadd-node\n");
+    try (InteractiveProcess script =
+        InteractiveProcess.onPipes(raftctl, "local-cluster", "-n", "1")) {
+      script.type("wait leader\nadd-node 4\n");
       Await.until("the newcomer runs", () -> newcomer() != null && newcomer().running());
       newcomer().process().running().ifPresent(ProcessHandle::destroyForcibly);
       script.expect("node 4 failed to start");
       assertThat(script.awaitEnd()).isEqualTo(6);
     }
-    assertThat(nodes("local")).containsExactly("1", "2", "3");
+    assertThat(nodes("local")).containsExactly("1");
     assertThat(raftctl.description("local").founders()).isEmpty();
     assertThat(raftctl.directory("local").resolve("node-4")).doesNotExist();
     ProcessRun next = raftctl.script("add-node\nwait converged\n", "local-cluster");

@@ -228,7 +228,8 @@ class LocalClusterEndToEndTest {
   @LongRun
   void killedSupervisorLeavesNoProcess() throws Exception {
     ClusterDescription running;
-    try (InteractiveProcess parent = InteractiveProcess.onPipes(raftctl, "local-cluster")) {
+    try (InteractiveProcess parent =
+        InteractiveProcess.onPipes(raftctl, "local-cluster", "-n", "2")) {
       parent.type("pause follower\n");
       parent.expect("paused ");
       running = raftctl.description("local");
@@ -320,7 +321,10 @@ class LocalClusterEndToEndTest {
           start.out().replaceFirst("(?s).*from another shell: (export [^\n]*).*", "$1");
       assertThat(settings).startsWith("export RAFTCTL_ENDPOINTS=");
       String commands = settings + "; \"$0\" put k v && \"$0\" get k";
-      assertThat(Order.of(folder, "sh", "-c", commands, Launcher.PATH).run())
+      assertThat(
+              Order.of(folder, "sh", "-c", commands, Launcher.PATH)
+                  .with(Launcher.environment())
+                  .run())
           .isEqualTo(new ProcessRun(0, "OK\nv\n", ""));
     } finally {
       raftctl.order("local-cluster", "stop", "apart").run().assertExit(0);

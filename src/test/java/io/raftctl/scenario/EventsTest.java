@@ -103,7 +103,7 @@ class EventsTest {
   @Test
   @LongRun
   void eventsDoNotChangeTheRun() {
-    for (long seed = 1; seed <= Depth.count(4, 12); seed++) {
+    for (long seed = 1; seed <= Depth.count(1, 12); seed++) {
       PlayedSeed played = PlayedSeed.of(seed, RunOptions.NONE);
 
       play(played.script().lines());

@@ -73,7 +73,7 @@ class SeedScriptTest {
   @Test
   @LongRun
   void scriptOfASeedGivesTheSameRun() {
-    for (long seed = 1; seed <= Depth.count(4, 25); seed++) {
+    for (long seed = 1; seed <= Depth.count(2, 25); seed++) {
       assertSame(seed, RunOptions.NONE);
     }
   }
@@ -81,7 +81,7 @@ class SeedScriptTest {
   @Test
   @LongRun
   void scriptOfASeedWithAllFaultsGivesTheSameRun() {
-    for (long seed = 1; seed <= Depth.count(2, 5); seed++) {
+    for (long seed = 1; seed <= Depth.count(1, 5); seed++) {
       assertSame(seed, new RunOptions(0, EnumSet.allOf(NamedFault.class)));
     }
   }

@@ -121,10 +121,7 @@ final class CertifiedMachines implements AutoCloseable {
                 "--ready-file=" + name + ".ready",
                 "--faults"));
     words.addAll(List.of(options));
-    Order order =
-        on(node, words.toArray(String[]::new))
-            .with(Launcher.environment())
-            .with("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED);
+    Order order = on(node, words.toArray(String[]::new)).with(Launcher.environment());
     running.put(node, nodes.start(name, order));
   }
 

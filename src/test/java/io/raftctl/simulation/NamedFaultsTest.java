@@ -14,6 +14,7 @@ import io.raftctl.simulation.observers.ClientHistory;
 import io.raftctl.simulation.observers.RunEvents;
 import io.raftctl.simulation.observers.RunObservers;
 import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// The faults that the user chooses occur, and no others.
 @CpuBound
 class NamedFaultsTest {
-  private static final int SEEDS = 6;
+  private static final int SEEDS_MAX = 6;
+  private static final int SEEDS_MIN = Depth.count(2, SEEDS_MAX);
 
   /// The marks of faults.
   private static final Set<Mark> FAULTS =
@@ -53,12 +55,17 @@ class NamedFaultsTest {
           Mark.DISK_LOST,
           Mark.DISK_HUNG);
 
+  /// Runs seeds until the marks of all these faults have occurred.
   private static Set<Mark> reached(Set<NamedFault> faults) {
+    List<Mark> wanted = faults.stream().flatMap(fault -> expected(fault).stream()).toList();
     Coverage coverage = new Coverage();
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = 1; seed <= SEEDS_MAX; seed++) {
       RunObservers observers =
           new RunObservers(coverage, null, new ClientHistory(), new RunEvents(null));
       Simulation.run(seed, new RunOptions(5, faults), observers);
+      if (seed >= SEEDS_MIN && wanted.stream().allMatch(mark -> coverage.count(mark) > 0)) {
+        break;
+      }
     }
     EnumSet<Mark> reached = EnumSet.allOf(Mark.class);
     coverage.marksMissed().forEach(reached::remove);

@@ -104,7 +104,7 @@ class SimulationTest {
 
   @Test
   void sameSeedGivesTheSameTrace() {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= Depth.count(2, 5); seed++) {
       assertThat(Simulation.run(seed)).isEqualTo(Simulation.run(seed));
     }
     assertThat(Simulation.run(1).traceHash()).isNotEqualTo(Simulation.run(2).traceHash());

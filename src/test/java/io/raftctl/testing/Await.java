@@ -7,6 +7,7 @@ import java.time.Duration;
 public final class Await {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
   private static final long POLL_MILLIS_MAX = 50;
+  private static final long COSTLY_POLL_MILLIS_MAX = 200;
 
   private Await() {}
 
@@ -30,6 +31,7 @@ public final class Await {
     long pollMillis = 1;
     Exception last = null;
     do {
+      long asked = System.nanoTime();
       try {
         if (condition.holds()) {
           return;
@@ -41,7 +43,9 @@ public final class Await {
       } catch (Exception e) {
         last = e;
       }
-      sleep(what, pollMillis);
+      // A costly condition, such as a command, leaves time for the processes that it waits for.
+      long costMillis = (System.nanoTime() - asked) / 1_000_000;
+      sleep(what, Math.clamp(2 * costMillis, pollMillis, COSTLY_POLL_MILLIS_MAX));
       pollMillis = Math.min(2 * pollMillis, POLL_MILLIS_MAX);
     } while (System.nanoTime() - start < atMost.toNanos());
     String found = last == null ? "" : "\n" + last.getMessage();

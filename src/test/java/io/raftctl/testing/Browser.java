@@ -22,8 +22,9 @@ import org.openqa.selenium.logging.LoggingPreferences;
 
 /// A Chromium without a window, for tests of pages.
 ///
-/// It needs `chromium` and `chromedriver` on the PATH. Without them the test is skipped, or fails
-/// if the environment has `RAFTCTL_TEST_BROWSER=required`.
+/// It needs `chromedriver` on the PATH, and `chromium` or the much quicker
+/// `chromium-headless-shell`. Without them the test is skipped, or fails if the environment has
+/// `RAFTCTL_TEST_BROWSER=required`.
 public final class Browser implements AutoCloseable {
   private static final Duration DRAWING_MAX = Duration.ofSeconds(20);
   private static final Duration LOADING_MAX = Duration.ofSeconds(30);
@@ -44,7 +45,7 @@ public final class Browser implements AutoCloseable {
 
   /// Starts a browser with an empty profile.
   public static Browser start() {
-    Optional<Path> chromium = onPath("chromium");
+    Optional<Path> chromium = onPath("chromium-headless-shell").or(() -> onPath("chromium"));
     Optional<Path> service = onPath("chromedriver");
     if (chromium.isEmpty() || service.isEmpty()) {
       String missing = "chromium and chromedriver are not on the PATH";
@@ -59,7 +60,7 @@ public final class Browser implements AutoCloseable {
     options.setBinary(chromium.orElseThrow().toFile());
     options.setCapability("goog:loggingPrefs", logs);
     options.addArguments(
-        "--headless=new",
+        "--headless",
         "--disable-gpu",
         "--disable-background-networking",
         "--disable-component-update",

@@ -2,7 +2,7 @@ package io.raftctl.testing;
 
 /// The size of tests that try many cases. `.ci/soak` sets `-Draftctl.depth=full`.
 public final class Depth {
-  private static final boolean IS_FULL = "full".equals(System.getProperty("raftctl.depth"));
+  public static final boolean IS_FULL = "full".equals(System.getProperty("raftctl.depth"));
 
   private Depth() {}
 

@@ -37,7 +37,7 @@ public final class EtcdMembers implements AutoCloseable {
   /// Flags that replace those of this class.
   public List<String> lastFlags = List.of();
 
-  public String javaOptions = NodeProcesses.SHORT_LIVED;
+  public String javaOptions = Launcher.SHORT_LIVED;
 
   /// The flags of `etcdctl` for TLS.
   public List<String> clientFlags = List.of();

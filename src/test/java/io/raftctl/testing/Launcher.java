@@ -4,8 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +16,19 @@ import java.util.stream.Stream;
 public final class Launcher {
   /// The path of the launcher.
   public static final String PATH = System.getProperty("raftctl.launcher", "raftctl");
+
+  /// Options for processes that end after seconds. Java compiles little, and maps its cache at a
+  /// fixed address. That saves a third of their CPU time. At full [Depth], processes have the
+  /// options that users get.
+  public static final String SHORT_LIVED =
+      Depth.IS_FULL
+          ? ""
+          : "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UnlockDiagnosticVMOptions"
+                + " -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining";
+
+  /// The same for the nodes of local clusters, which also skip their first collections.
+  public static final String LOCAL_NODES =
+      Depth.IS_FULL ? "" : SHORT_LIVED + " -XX:CompileThresholdScaling=15 -Xms64m";
 
   private static final Path CACHES =
       Path.of(System.getProperty("raftctl.basedir", "."), "target", "launcher-caches");
@@ -36,9 +47,10 @@ public final class Launcher {
 
   private Launcher() {}
 
-  /// The environment of every command: the Java of the tests, and existing caches. If the tests run
-  /// with `RAFTCTL_AOT=off`, commands use no caches. A test that requests one, as with
-  /// [#nodeCache], then fails unless an earlier run has created it.
+  /// The environment of every command: the Java of the tests, its options, and existing caches.
+  ///
+  /// If the tests run with `RAFTCTL_AOT=off`, commands use no caches. A test that requests one, as
+  /// with [#nodeCache], then fails unless an earlier run has created it.
   public static Map<String, String> environment() {
     return Trained.ENVIRONMENT;
   }
@@ -62,8 +74,14 @@ public final class Launcher {
   private static final class Trained {
     static final Map<String, String> ENVIRONMENT =
         Map.of(
-            "RAFTCTL_JAVA_HOME", System.getProperty("java.home"),
-            "XDG_CACHE_HOME", CACHES.toString());
+            "RAFTCTL_JAVA_HOME",
+            System.getProperty("java.home"),
+            "RAFTCTL_JAVA_OPTS",
+            SHORT_LIVED,
+            "RAFTCTL_NODE_JAVA_OPTS",
+            LOCAL_NODES,
+            "XDG_CACHE_HOME",
+            CACHES.toString());
 
     static {
       if (!"off".equals(System.getenv("RAFTCTL_AOT"))) {
@@ -81,8 +99,9 @@ public final class Launcher {
           new ProcessBuilder(Stream.concat(Stream.of(PATH), USERS.get(kind).stream()).toList())
               .redirectOutput(ProcessBuilder.Redirect.DISCARD);
       builder.environment().putAll(ENVIRONMENT);
+      builder.environment().put("RAFTCTL_AOT", "quick");
       try {
-        builder.environment().merge("PATH", realPriority(), (all, first) -> first + ":" + all);
+
         builder.start().waitFor();
       } catch (IOException e) {
         throw new ExceptionInInitializerError(e);
@@ -90,35 +109,6 @@ public final class Launcher {
         Thread.currentThread().interrupt();
         throw new ExceptionInInitializerError(e);
       }
-    }
-
-    /// A folder with a command `nice` that does not change the priority. The launcher trains with
-    /// the lowest priority, which would take too long while other tests run. The command also turns
-    /// the optimizing compiler off, which few nodes of the tests use.
-    private static String realPriority() throws IOException {
-      Path folder = Files.createDirectories(CACHES.resolve("bin"));
-      Path nice = folder.resolve("nice");
-      if (!Files.exists(nice)) {
-        Path written = Files.createTempFile(folder, "nice", null);
-        Files.writeString(
-            written,
-            """
-            #!/bin/sh
-            shift 2
-            for word; do
-              shift
-              case $word in
-                -XX:TieredStopAtLevel=*) word=-XX:TieredStopAtLevel=1 ;;
-                -XX:+AOTRecordTraining) word=-XX:-AOTRecordTraining ;;
-              esac
-              set -- "$@" "$word"
-            done
-            exec "$@"
-            """);
-        Files.setPosixFilePermissions(written, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.move(written, nice, StandardCopyOption.ATOMIC_MOVE);
-      }
-      return folder.toAbsolutePath().toString();
     }
 
     /// Trains a cache, and waits for it.

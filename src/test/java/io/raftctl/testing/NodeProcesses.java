@@ -23,9 +23,6 @@ import java.util.stream.IntStream;
 /// The output of a node is in `NAME.out` and `NAME.err`. The file `NAME.ready` exists once the node
 /// serves.
 public final class NodeProcesses {
-  /// Options for Java that compile little, as most nodes end after seconds. That saves a quarter of
-  /// their CPU time.
-  public static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10";
 
   private final Path folder;
   private final List<String> endpoints;
@@ -48,8 +45,7 @@ public final class NodeProcesses {
   public Process start(String name, String... options) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("node", "--ready-file=" + name + ".ready"));
     arguments.addAll(List.of(options));
-    return start(
-        name, command(arguments.toArray(String[]::new)).with("RAFTCTL_JAVA_OPTS", SHORT_LIVED));
+    return start(name, command(arguments.toArray(String[]::new)));
   }
 
   /// Runs a node whose name is its id, and returns when it serves.

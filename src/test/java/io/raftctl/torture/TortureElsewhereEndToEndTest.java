@@ -11,6 +11,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.cluster.MachineFaultsClient;
 import io.raftctl.cluster.observed.NodeProbe;
 import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
@@ -24,8 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,27 +82,27 @@ class TortureElsewhereEndToEndTest {
   @LongRun
   void faultsAreInjectedAndHealed() throws Exception {
     startNodes("--faults");
-    AtomicBoolean over = new AtomicBoolean();
+
     Endpoints all = Endpoints.parse(String.join(",", listen), "test");
     ClusterClient other = new ClusterClient(all, Duration.ofSeconds(10), new ClientSession());
-    Thread writer =
-        Thread.ofVirtual()
-            .start(
-                () -> {
-                  while (!over.get()) {
-                    var _ = other.submit("incr others");
-                  }
-                });
+    var writer = Executors.newSingleThreadScheduledExecutor();
+    var _ =
+        writer.scheduleWithFixedDelay(
+            () -> {
+              var _ = other.submit("incr others");
+            },
+            0,
+            Depth.count(50, 1),
+            TimeUnit.MILLISECONDS);
     ProcessRun run =
         shell
             .command(
-                ("torture -e %s --operators %s --rounds 3 --rate 200 --seed 2 -o json"
+                ("torture -e %s --operators %s --rounds 3 --rate 100 --seed 2 -o json"
                         + " --history h.jsonl --report page.html")
                     .formatted(listen.get(1), String.join(",", http))
                     .split(" "))
             .run(Duration.ofMinutes(5));
-    over.set(true);
-    writer.join();
+    writer.close();
 
     assertThat(run.exit()).as(run.out() + run.err()).isZero();
     assertThat(run.err()).isEmpty();

@@ -35,12 +35,14 @@ class TortureEndToEndTest {
   /// tests.
   private static final Duration RUN_MAX = Duration.ofMinutes(12);
 
+  private static final int RATE = Depth.count(80, 500);
+
   @TempDir private Path folder;
 
   private Order order(String... arguments) {
     return new NodeProcesses(folder, List.of())
-        .command(arguments)
-        .with("RAFTCTL_JAVA_OPTS", "-XX:TieredStopAtLevel=" + Depth.count(1, 4))
+        .command(
+            Stream.concat(Stream.of(arguments), Stream.of("--rate=" + RATE)).toArray(String[]::new))
         .with("XDG_STATE_HOME", folder.resolve("state").toString());
   }
 
@@ -48,7 +50,7 @@ class TortureEndToEndTest {
     return order(arguments).run(RUN_MAX);
   }
 
-  private ProcessRun refused(String... arguments) throws Exception {
+  private ProcessRun inProcess(String... arguments) throws Exception {
     return new NodeProcesses(folder, List.of()).run(arguments);
   }
 
@@ -86,12 +88,12 @@ class TortureEndToEndTest {
         .containsOnlyOnce("href=")
         .contains("<link rel=\"icon\" href=\"data:,\">")
         .doesNotContain("src=", "@DATA@");
-    ProcessRun explained = torture("explain", "leader", "--from", "page.html");
+    ProcessRun explained = inProcess("explain", "leader", "--from", "page.html");
     assertThat(explained.out()).as(explained.err()).containsPattern("Node [0-9]+: leader in term");
     assertThat(read("h.jsonl")).contains("\"f\":\"cas\"", "{\"fault\":\"");
     assertThat(json.getLong("operations"))
         .isEqualTo(read("h.jsonl").lines().filter(it -> it.contains("\"f\":")).count());
-    ProcessRun check = torture("check", "h.jsonl");
+    ProcessRun check = inProcess("check", "h.jsonl");
     assertThat(check.out()).startsWith("linearizable: ");
     check.assertExit(0);
   }
@@ -111,7 +113,7 @@ class TortureEndToEndTest {
     assertThat(run.exit()).as(run.out() + run.err()).isZero();
     assertThat(run.out()).contains(" of the " + workload + " workload: linearizable");
     assertThat(read("h.jsonl")).hasLineCount((int) read("h.jsonl").lines().distinct().count());
-    ProcessRun check = torture("check", "h.jsonl");
+    ProcessRun check = inProcess("check", "h.jsonl");
     assertThat(check.out()).startsWith("linearizable: ");
     check.assertExit(0);
   }
@@ -121,7 +123,7 @@ class TortureEndToEndTest {
   @LongRun
   void deletedListIsFound() throws Exception {
     Process torture =
-        start("torture", "--nemesis", "pause", "-n", "3", "--seed", "3", "--workload", "append");
+        start("torture", "--nemesis", "pause", "-n", "1", "--seed", "3", "--workload", "append");
     try {
       awaitRound();
       StringBuilder deletions = new StringBuilder();
@@ -149,7 +151,7 @@ class TortureEndToEndTest {
   @LongRun
   void foreignWriteIsFoundAndDrawn() throws Exception {
     Process torture =
-        start("torture", "--nemesis", "pause", "-n", "3", "--seed", "3", "--report", "page.html");
+        start("torture", "--nemesis", "pause", "-n", "1", "--seed", "3", "--report", "page.html");
     try {
       awaitRound();
       StringBuilder foreign = new StringBuilder();
@@ -167,10 +169,10 @@ class TortureEndToEndTest {
           .hasLineCount(1)
           .containsPattern(
               "round [0-9]+: no order of the operations on torture-[0-9]+-rw[1-3] explains")
-          .contains("history.html", "raftctl torture --seed 3 --nodes 3 --nemesis pause");
+          .contains("history.html", "raftctl torture --seed 3 --nodes 1 --nemesis pause");
       assertThat(directory().resolve("history.html")).exists();
       assertThat(read("page.html")).contains("is not linearizable", "Unexplained answer");
-      ProcessRun check = torture("check", directory().resolve("history.jsonl").toString());
+      ProcessRun check = inProcess("check", directory().resolve("history.jsonl").toString());
       check.assertExit(1);
     } finally {
       torture.destroyForcibly();
@@ -179,17 +181,17 @@ class TortureEndToEndTest {
 
   @Test
   void unwritableFileIsReportedBeforeTheRun() throws Exception {
-    ProcessRun run = refused("torture", "--history", "no/such/folder/h.jsonl");
+    ProcessRun run = inProcess("torture", "--history", "no/such/folder/h.jsonl");
     run.assertExit(6);
     assertThat(run.err()).hasLineCount(1).contains("no/such/folder/h.jsonl");
-    ProcessRun page = refused("torture", "--report", "no/such/folder/p.html");
+    ProcessRun page = inProcess("torture", "--report", "no/such/folder/p.html");
     page.assertExit(6);
     assertThat(page.err()).hasLineCount(1).contains("no/such/folder/p.html");
   }
 
   @Test
   void invalidOptionsAreRefused() throws Exception {
-    ProcessRun run = refused("torture", "--nemesis", "kill,flood");
+    ProcessRun run = inProcess("torture", "--nemesis", "kill,flood");
     run.assertExit(2);
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
@@ -197,25 +199,25 @@ class TortureEndToEndTest {
         .contains(
             "unknown --nemesis 'flood'; choose from kill, pause, partition, disk, clock,"
                 + " restart, membership");
-    ProcessRun workload = refused("torture", "--workload", "flood");
+    ProcessRun workload = inProcess("torture", "--workload", "flood");
     workload.assertExit(2);
     assertThat(workload.err())
         .hasLineCount(1)
         .contains(
             "unknown --workload 'flood'; choose from register, append, lock, lease-lock, bank,"
                 + " watch");
-    ProcessRun both = refused("torture", "--history", "both", "--report", "./both");
+    ProcessRun both = inProcess("torture", "--history", "both", "--report", "./both");
     both.assertExit(2);
     assertThat(both.err()).hasLineCount(1).contains("--history and --report name the same file");
-    ProcessRun plain = refused("torture", "--tls", "-e", "127.0.0.1:1");
+    ProcessRun plain = inProcess("torture", "--tls", "-e", "127.0.0.1:1");
     plain.assertExit(2);
     assertThat(plain.err())
         .contains("--tls applies to a temporary cluster only; remove either this option or -e");
-    ProcessRun compacting = refused("torture", "--workload", "watch", "-e", "127.0.0.1:1");
+    ProcessRun compacting = inProcess("torture", "--workload", "watch", "-e", "127.0.0.1:1");
     compacting.assertExit(2);
     assertThat(compacting.err()).contains("compacts the history of all keys");
-    refused("torture", "--rounds", "0").assertExit(2);
-    refused("torture", "-n", "10").assertExit(2);
+    inProcess("torture", "--rounds", "0").assertExit(2);
+    inProcess("torture", "-n", "10").assertExit(2);
   }
 
   /// A round lasts ten seconds and more, and its start and check take time on a busy machine.

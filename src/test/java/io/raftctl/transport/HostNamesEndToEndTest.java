@@ -10,6 +10,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
@@ -53,7 +54,7 @@ class HostNamesEndToEndTest {
   private Order raftctl(String line) {
     return nodes
         .command(line.split(" "))
-        .with("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED + " -Djdk.net.hosts.file=hosts");
+        .with("RAFTCTL_JAVA_OPTS", Launcher.SHORT_LIVED + " -Djdk.net.hosts.file=hosts");
   }
 
   /// @param more further options, with `ID` for the id of the node

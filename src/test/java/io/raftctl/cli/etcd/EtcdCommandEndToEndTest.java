@@ -6,6 +6,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
@@ -66,7 +67,7 @@ class EtcdCommandEndToEndTest {
         new NodeProcesses(folder, List.of())
             .command(words.toArray(String[]::new))
             .with(environment)
-            .with("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED);
+            .with("RAFTCTL_JAVA_OPTS", Launcher.SHORT_LIVED);
     running.put(name, order.start(folder.resolve(name + ".out"), folder.resolve(name + ".err")));
   }
 

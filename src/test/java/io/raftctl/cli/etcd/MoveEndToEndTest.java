@@ -68,8 +68,7 @@ class MoveEndToEndTest {
             .formatted(data, client, peer);
     Files.writeString(folder.resolve("etcd.yaml"), settings);
     return Order.of(folder, program.toString(), "--config-file=etcd.yaml")
-        .with(Launcher.environment())
-        .with("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED);
+        .with(Launcher.environment());
   }
 
   private void start(Path program, String data) throws Exception {

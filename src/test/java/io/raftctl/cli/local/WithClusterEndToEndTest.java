@@ -43,7 +43,7 @@ class WithClusterEndToEndTest {
     return Order.of(folder, words.toArray(String[]::new))
         .with(Launcher.environment())
         .with("RAFTCTL", Launcher.PATH)
-        .with("RAFTCTL_JAVA_OPTS", "-Djava.io.tmpdir=" + temporary)
+        .with("RAFTCTL_JAVA_OPTS", Launcher.SHORT_LIVED + " -Djava.io.tmpdir=" + temporary)
         .with("XDG_STATE_HOME", folder.resolve("state").toString());
   }
 
@@ -104,6 +104,17 @@ class WithClusterEndToEndTest {
         .with("JAVA_TOOL_OPTIONS", "-XX:+UseParallelGC")
         .run()
         .assertExit(0);
+  }
+
+  @Test
+  @LongRun
+  void nodesTakeTheirOwnOptionsForJava() throws Exception {
+    Path log = folder.resolve("gc.log");
+    order("-n", "1", "--", "true")
+        .with("RAFTCTL_NODE_JAVA_OPTS", " -Xmx1g  -XX:+UseSerialGC -Xlog:gc*:file=" + log)
+        .run()
+        .assertExit(0);
+    assertThat(log).content().contains("Using Serial", "Heap Max Capacity: 1G");
   }
 
   @Test
@@ -206,7 +217,8 @@ class WithClusterEndToEndTest {
                 "--",
                 "sh",
                 "-c",
-                "until $RAFTCTL get done 2>/dev/null; do :; done; $RAFTCTL pause all >/dev/null")
+                "until $RAFTCTL get done 2>/dev/null; do sleep 1; done; $RAFTCTL pause all"
+                    + " >/dev/null")
             .run();
 
     run.assertExit(0);

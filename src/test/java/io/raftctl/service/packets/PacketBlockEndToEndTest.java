@@ -8,7 +8,6 @@ import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Namespaces;
-import io.raftctl.testing.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +76,7 @@ class PacketBlockEndToEndTest {
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("log" + node).toFile());
     builder.environment().putAll(Launcher.environment());
-    builder.environment().put("RAFTCTL_JAVA_OPTS", NodeProcesses.SHORT_LIVED);
+
     Process process = builder.start();
     processes.add(process);
     return process;
