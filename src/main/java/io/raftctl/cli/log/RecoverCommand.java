@@ -1,6 +1,5 @@
 package io.raftctl.cli.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.NewNode;
@@ -13,28 +12,16 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.NodeIncarnation;
-import io.raftctl.server.AccessFile;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
-import io.raftctl.storage.LogOptions;
-import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.offline.Survivor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
-import java.util.SplittableRandom;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `recover`: creates a new cluster from the data of one node, after a majority was lost.
 public final class RecoverCommand extends Subcommand {
-  private static final LogOptions LOG =
-      new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
-
   private final OptionSpec from =
       syntax.dataDirectory("--from", "The data directory of the remaining node; it is only read.");
   private final OptionSpec as = syntax.option("--as", "ID", "The new node's id.");
@@ -122,11 +109,11 @@ public final class RecoverCommand extends Subcommand {
                 survivor,
                 committed(survivor),
                 id,
-                name == null ? derivedName(survivor) : name,
+                name == null ? Recovery.derivedName(survivor) : name,
                 RestoreNotes.of(survivor, changes.chosen()),
                 dry);
         if (!dry) {
-          recover(plan, directory.resolve(target));
+          new Recovery(survivor, plan.cluster, id, plan.notes).writeTo(directory.resolve(target));
         } else if (chosen && Files.exists(directory.resolve(target))) {
           try (FileDisk used = FileDisk.openForReading(directory.resolve(target))) {
             DataDirectory.requireNone(used);
@@ -153,57 +140,11 @@ public final class RecoverCommand extends Subcommand {
     }
   }
 
-  /// Creates the directory of a new cluster with the same revision and tokens.
-  public static void recoverWithRevision(Path source, NodeId id, Path target) throws IOException {
-    try (FileDisk disk = FileDisk.openForReading(source)) {
-      disk.lockAgainstNodes();
-      try (Survivor survivor = Survivor.open(disk, 0)) {
-        RestoreNotes notes = RestoreNotes.of(survivor, RestoreOptions.NONE);
-        recover(new Plan("", survivor, 0, id, derivedName(survivor), notes, false), target);
-      }
-    }
-  }
-
-  private static void recover(Plan plan, Path target) throws IOException {
-    try (FileDisk disk = FileDisk.open(target)) {
-      long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      plan.survivor.recoverInto(
-          disk, plan.cluster, plan.id, incarnation, plan.notes.options(), LOG);
-    }
-    AccessTable access = plan.notes.access();
-    if (access.users().isUsed()) {
-      // The users may be only in the log, which the node does not apply before it has a leader.
-      long next = plan.survivor.last().index() + 1;
-      new AccessFile(target).write(access.restoredAt(next, plan.notes.options().dropsTokens()));
-    }
-  }
-
   /// The last index that is certainly committed.
   private static long committed(Survivor survivor) throws IOException {
     long[] known = {survivor.base().index()};
     survivor.entries(entry -> known[0] = Math.max(known[0], DirectoryLog.knownBy(entry)));
     return known[0];
-  }
-
-  /// The new cluster's default name. All nodes that are recovered from the same data get the same
-  /// name, and other data give another one.
-  private static String derivedName(Survivor survivor) {
-    String old = survivor.identity().cluster();
-    String history =
-        String.join(
-            "/",
-            old,
-            survivor.identity().node().value(),
-            survivor.last().toString(),
-            Long.toString(survivor.newTerm()));
-    String base = old.replaceFirst("-[0-9a-f]{16}$", "");
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(history.getBytes(UTF_8));
-      String suffix = HexFormat.of().formatHex(digest, 0, 8);
-      return base.substring(0, Math.min(base.length(), 47)) + "-" + suffix;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 
   private static void print(Plan plan, String target, Report report) {

@@ -1,0 +1,73 @@
+package io.raftctl.cli.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.cli.snapshot.RestoreNotes;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.server.AccessFile;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.storage.FileDisk;
+import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.RestoreOptions;
+import io.raftctl.storage.offline.Survivor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.SplittableRandom;
+
+/// Creates a node of a new cluster from the data of a remaining node, which are only read.
+///
+/// @param cluster the name of the new cluster
+/// @param id that of the new node
+public record Recovery(Survivor survivor, String cluster, NodeId id, RestoreNotes notes) {
+  private static final LogOptions LOG =
+      new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
+
+  /// Creates the directory of a new cluster with the same revision and tokens.
+  public static void keepingRevision(Path source, NodeId id, Path target) throws IOException {
+    try (FileDisk disk = FileDisk.openForReading(source)) {
+      disk.lockAgainstNodes();
+      try (Survivor survivor = Survivor.open(disk, 0)) {
+        RestoreNotes notes = RestoreNotes.of(survivor, RestoreOptions.NONE);
+        new Recovery(survivor, derivedName(survivor), id, notes).writeTo(target);
+      }
+    }
+  }
+
+  void writeTo(Path target) throws IOException {
+    try (FileDisk disk = FileDisk.open(target)) {
+      long incarnation = NodeIncarnation.draw(new SplittableRandom());
+      survivor.recoverInto(disk, cluster, id, incarnation, notes.options(), LOG);
+    }
+    AccessTable access = notes.access();
+    if (access.users().isUsed()) {
+      // The users may be only in the log, which the node does not apply before it has a leader.
+      long next = survivor.last().index() + 1;
+      new AccessFile(target).write(access.restoredAt(next, notes.options().dropsTokens()));
+    }
+  }
+
+  /// The new cluster's default name. All nodes that are recovered from the same data get the same
+  /// name, and other data give another one.
+  static String derivedName(Survivor survivor) {
+    String old = survivor.identity().cluster();
+    String history =
+        String.join(
+            "/",
+            old,
+            survivor.identity().node().value(),
+            survivor.last().toString(),
+            Long.toString(survivor.newTerm()));
+    String base = old.replaceFirst("-[0-9a-f]{16}$", "");
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(history.getBytes(UTF_8));
+      String suffix = HexFormat.of().formatHex(digest, 0, 8);
+      return base.substring(0, Math.min(base.length(), 47)) + "-" + suffix;
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}
