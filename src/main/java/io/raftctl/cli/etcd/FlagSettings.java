@@ -70,7 +70,7 @@ final class FlagSettings {
     Path data = directory.resolve(flags.text("data-dir", flags.text("name", NAME) + ".etcd"));
     Path logs = directory.resolve(flags.text("wal-dir", data.resolve("member/wal").toString()));
     TlsFlags files = new TlsFlags(flags, directory, data, log::warn);
-    List<EtcdUrl> advertised = flags.urls("initial-advertise-peer-urls", PEER_URL);
+    List<EtcdUrl> advertised = ListedMembers.ownUrls(flags);
     List<EtcdUrl> ports = portsForMembers(flags, advertised);
     EtcdSettings etcd = etcd(flags, files, ports.stream().skip(1).map(EtcdUrl::address).toList());
     EtcdUrl listen = ports.getFirst();

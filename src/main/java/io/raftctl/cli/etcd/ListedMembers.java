@@ -54,6 +54,19 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
     return new ListedMembers(name, all);
   }
 
+  /// The URLs of this node for other members. As in etcd, a joining member needs to name them only
+  /// in `--initial-cluster`.
+  static List<EtcdUrl> ownUrls(FlagValues flags) throws ClusterException {
+    List<EtcdUrl> advertised = flags.urls("initial-advertise-peer-urls", FlagSettings.PEER_URL);
+    boolean joins = flags.text("initial-cluster-state", "new").equals("existing");
+    if (!joins || flags.has("initial-advertise-peer-urls")) {
+      return advertised;
+    }
+    return flags
+        .parse("initial-cluster", DEFAULT, ListedMembers::parse)
+        .getOrDefault(flags.text("name", FlagSettings.NAME), advertised);
+  }
+
   /// Without the other members, each node would found a cluster of its own.
   private static void requireNoDiscovery(FlagValues flags) throws ClusterException {
     for (String flag : List.of("discovery", "discovery-srv", "discovery-endpoints")) {

@@ -12,6 +12,7 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
+import io.raftctl.server.Requests;
 import io.raftctl.service.Logins;
 import io.raftctl.service.store.Retention;
 import io.raftctl.testing.FreePorts;
@@ -79,6 +80,40 @@ class FlagSettingsTest {
     assertThat(settings.peers())
         .containsEntry(new NodeId("a"), new Address("10.0.0.1", 2380))
         .containsEntry(new NodeId("b"), new Address("::1", 2380));
+  }
+
+  @Test
+  void joiningMemberFindsItsUrlInTheInitialCluster() throws Exception {
+    String first = "http://" + FreePorts.address();
+    Address own = Address.parse(FreePorts.address());
+    NodeSettings founder =
+        settings(
+            "listen-peer-urls", first,
+            "initial-advertise-peer-urls", first,
+            "election-timeout", "200",
+            "heartbeat-interval", "20",
+            "listen-client-urls", "http://127.0.0.1:0",
+            "advertise-client-urls", "http://127.0.0.1:0");
+    try (NodeServer server = NodeServer.start(founder, _ -> {})) {
+      server.led().join();
+      String learner = "{\"peerURLs\":[\"http://%s\"],\"isLearner\":true}".formatted(own);
+      assertThat(Requests.post(server.address(), "/v3/cluster/member/add", learner).body())
+          .contains(own.toString());
+
+      NodeSettings joining =
+          settings(
+              "name",
+              "b",
+              "listen-peer-urls",
+              "http://127.0.0.1:2380,http://" + own,
+              "initial-cluster-state",
+              "existing",
+              "initial-cluster",
+              "default=" + first + ",b=http://" + own);
+
+      assertThat(joining.peers()).containsExactly(Map.entry(new NodeId("1"), own));
+      assertThat(joining.listen()).isEqualTo(own);
+    }
   }
 
   @Test
