@@ -128,6 +128,10 @@ final class KnownMembers implements ClusterCheck {
     moved.clear(); // Members that have moved report it again.
     GrpcTransport connected = transport;
     if (connected != null) {
+      NodeId leader = gate.status().leader();
+      if (leader != null && !now.containsKey(leader)) {
+        connected.keep(leader); // It needs this node's acceptance to commit its own removal.
+      }
       connected.follow(now);
       reportedIncarnations.forEach(
           (node, incarnation) -> {

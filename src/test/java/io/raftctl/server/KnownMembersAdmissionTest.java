@@ -86,6 +86,18 @@ class KnownMembersAdmissionTest {
     peer.accept().close();
   }
 
+  /// Otherwise the acceptance of that entry is lost, and commits wait for an election timeout.
+  @Test
+  void leaderIsStillAnsweredAfterTheEntryThatRemovesIt() {
+    node.leader = TWO;
+    knownMembers.follow(located(Configuration.of(List.of(TWO, FOUR)), address()));
+    assertThat(transport.temporaryPeers()).isEmpty();
+
+    knownMembers.follow(Configuration.of(List.of(FOUR)));
+
+    assertThat(transport.temporaryPeers()).containsExactly(Map.entry(TWO, address()));
+  }
+
   @Test
   void messagesWithoutAnAddressAreAccepted() {
     node.members = Configuration.of(List.of(ONE, TWO));

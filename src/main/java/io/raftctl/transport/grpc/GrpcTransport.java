@@ -144,7 +144,15 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
-  /// The nodes that [#connectTo] has added and [#follow] has not, with their addresses.
+  /// Keeps the connections to a peer, even if the next call of [#follow] does not contain it.
+  public synchronized void keep(NodeId peer) {
+    Lanes known = peers.get(peer);
+    if (known != null) {
+      addTemporaryPeer(peer, known.address);
+    }
+  }
+
+  /// The nodes that [#connectTo] or [#keep] has added and [#follow] has not, with their addresses.
   public synchronized SortedMap<NodeId, Address> temporaryPeers() {
     TreeMap<NodeId, Address> reached = new TreeMap<>();
     SortedMap<NodeId, Lanes> now = peers;
