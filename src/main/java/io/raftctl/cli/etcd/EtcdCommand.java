@@ -88,6 +88,7 @@ public final class EtcdCommand extends Subcommand {
       log.accept("this member is node " + settings.id() + " in the logs of other members");
     }
     ForegroundNode node = ForegroundNode.start(settings, null, log, report);
+    MemberDirectory.markAsUsed(settings.data(), log::warn);
     String warning = warning(settings);
     if (!warning.isEmpty()) {
       log.warn(warning);

@@ -62,6 +62,18 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     return (data().equals(member().resolve(COPY)) ? member() : root()).resolve("initial-cluster");
   }
 
+  /// Adds etcd's folder `member/snap`, because start scripts delete a directory that lacks it. The
+  /// node must have started, since its first start needs an empty folder.
+  static void markAsUsed(Path data, Consumer<String> log) {
+    if (data.endsWith(DataDirectory.MEMBER)) {
+      try {
+        Files.createDirectories(data.resolve("snap"));
+      } catch (IOException e) {
+        log.accept("cannot create the folder snap in " + data + ": " + e.getMessage());
+      }
+    }
+  }
+
   private static boolean isUsed(Path folder) {
     return isBegun(folder) || isFinished(sibling(folder, FORCED));
   }

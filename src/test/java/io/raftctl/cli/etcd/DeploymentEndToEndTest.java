@@ -70,6 +70,7 @@ class DeploymentEndToEndTest {
         .isEqualTo("etcd\0");
     assertThat(members.ctl(members.client(1), "endpoint status -w fields"))
         .containsPattern("\"DBSize\" : [1-9]");
+    assertThat(folder.resolve("data1/member/snap")).isEmptyDirectory();
     members.ctl("put k 1");
 
     String moved = "http://" + FreePorts.address();
