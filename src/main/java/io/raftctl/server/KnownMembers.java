@@ -11,6 +11,7 @@ import io.raftctl.service.Refusal;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.grpc.ClusterCheck;
+import io.raftctl.transport.grpc.ClusterMismatch;
 import io.raftctl.transport.grpc.GrpcTransport;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +176,7 @@ final class KnownMembers implements ClusterCheck {
           false,
           status.members().removed().contains(node)
               ? "node " + node + " is being removed"
-              : "node " + node + " is not a member; add it with 'raftctl member add'");
+              : ClusterMismatch.refusalOfUnknown(node));
     }
     connected.connectTo(node, address);
     return null;

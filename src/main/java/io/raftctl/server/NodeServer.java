@@ -67,6 +67,7 @@ public final class NodeServer implements AutoCloseable {
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
   private final CompletableFuture<String> expelled = new CompletableFuture<>();
+  private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
 
   /// The actions that release resources; the last resource is released first.
   private final Deque<Runnable> taken = new ArrayDeque<>();
@@ -224,6 +225,7 @@ public final class NodeServer implements AutoCloseable {
             log::warn,
             expelled::complete);
     taken.push(transport::close);
+    var _ = transport.mismatch().found().thenAccept(mismatched::complete);
     knownMembers.connect(transport);
     Transport reporting = new ReportingTransport(transport, feed);
     taken.push(accessCopy::close);
@@ -447,6 +449,11 @@ public final class NodeServer implements AutoCloseable {
   /// then.
   public CompletableFuture<String> expelled() {
     return expelled;
+  }
+
+  /// Completes if the data of this node are not those of its peers' cluster. The node runs on.
+  public CompletableFuture<Void> mismatched() {
+    return mismatched;
   }
 
   /// A stopping leader first hands the leadership to another node, which saves clients the wait for

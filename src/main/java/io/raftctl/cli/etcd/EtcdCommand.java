@@ -1,5 +1,6 @@
 package io.raftctl.cli.etcd;
 
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.ConsoleLog;
@@ -9,6 +10,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -18,6 +20,7 @@ import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -114,6 +117,7 @@ public final class EtcdCommand extends Subcommand {
                 },
                 Thread::startVirtualThread);
     var _ = node.server().expelled().thenAccept(reason -> logRemoval(reason, settings.id(), log));
+    var _ = node.server().mismatched().thenRun(() -> logMismatch(name, console));
     return node.awaitFailure(
         "to use it again, remove it if it is still listed, delete its data directory, and run"
             + " 'etcdctl member add'");
@@ -125,6 +129,17 @@ public final class EtcdCommand extends Subcommand {
         || reason.contains(MembershipChange.refusalAfterLostDisk(id))) {
       log.error("the member has been permanently removed from the cluster");
     }
+  }
+
+  /// Start scripts look for the field `error`, so this line is JSON in each format of the log.
+  private static void logMismatch(String name, Console console) {
+    JsonData line =
+        JsonData.of("level", "error")
+            .and("ts", Instant.now().toString())
+            .and("node", name)
+            .and("msg", "the data of this member are not those of the other members' cluster")
+            .and("error", "cluster ID mismatch");
+    console.err().append(JsonWriter.string(line) + "\n").flush();
   }
 
   private static void notifySystemd(String socket, Consumer<String> log) {

@@ -55,6 +55,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final Consumer<String> log;
   private final RateLimitedLog limitedLog;
   private final Consumer<String> expelled;
+  private final ClusterMismatch mismatch;
   private final Set<NodeId> temporaryPeers = new LinkedHashSet<>(); // Guarded by this.
   private volatile SortedMap<NodeId, Lanes> peers =
       new TreeMap<>(); // The map is replaced, never changed.
@@ -101,6 +102,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.log = log;
     this.limitedLog = new RateLimitedLog(log, LOGGED_REFUSALS_MAX);
     this.expelled = expelled;
+    this.mismatch = new ClusterMismatch(sender.id);
     io.schedule(CHECK_INTERVAL, this::check);
   }
 
@@ -263,6 +265,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     io.execute(() -> peers.values().forEach(lanes -> lanes.both().forEach(PeerLane::close)));
   }
 
+  public ClusterMismatch mismatch() {
+    return mismatch;
+  }
+
   IoThread io() {
     return io;
   }
@@ -309,5 +315,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             : (NodeRefusal.is(refusal) ? "refuses this node: " : "does not answer as a node does: ")
                 + reason;
     limitedLog.log("node %s at %s %s".formatted(peer, address, behaviour));
+    mismatch.refused(peer, reason, peers.keySet());
   }
 }

@@ -404,6 +404,7 @@ final class PeerLane {
           transport.traffic().of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
+        transport.mismatch().accepted(peer);
         answered++;
         askedNanos = 0;
         backoffMillis = BACKOFF_MILLIS_MIN;

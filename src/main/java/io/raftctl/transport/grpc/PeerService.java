@@ -67,7 +67,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
   /// of the sender, so "its" always refers to the sender.
   private @Nullable String foreign(PeerBatch batch) {
     if (!batch.getCluster().equals(cluster)) {
-      return "its cluster is '%s', not '%s'".formatted(shown(batch.getCluster()), cluster);
+      return ClusterMismatch.OTHER_CLUSTER
+          + "'%s', not '%s'".formatted(shown(batch.getCluster()), cluster);
     }
     if (!batch.getTo().equals(self.value())) {
       return "its messages are for node '%s', but the receiver is node '%s'"

@@ -99,6 +99,11 @@ class DeploymentEndToEndTest {
     assertThat(members.awaitExit(3)).isEqualTo(5);
     assertThat(members.log(3)).contains("the member has been permanently removed from the cluster");
 
+    members.lastFlags = List.of("--data-dir=other", "--initial-cluster-token=other");
+    members.launch(3);
+    members.awaitLog(3, "\"error\":\"cluster ID mismatch\"");
+    assertThat(members.log(1)).doesNotContain("ID mismatch");
+
     Await.until("the other two write", () -> puts(1));
     members.close();
     for (String forced : List.of("true", "false")) {

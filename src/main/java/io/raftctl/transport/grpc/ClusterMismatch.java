@@ -1,0 +1,52 @@
+package io.raftctl.transport.grpc;
+
+import io.raftctl.raft.NodeId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// Detects that this node's data are not those of the cluster that runs at its peers' addresses.
+///
+/// One peer of another cluster does not show that, because the peer may have the wrong data. The
+/// refusals are recognised by their texts, which all releases send. The [IoThread] owns it.
+public final class ClusterMismatch {
+  static final String OTHER_CLUSTER = "its cluster is ";
+
+  private final NodeId self;
+  private final CompletableFuture<Void> found = new CompletableFuture<>();
+
+  /// The peers whose last answer was that they belong to another cluster.
+  private final Set<NodeId> foreign = new HashSet<>();
+
+  ClusterMismatch(NodeId self) {
+    this.self = self;
+  }
+
+  /// A leader's refusal of a node that has never been a member.
+  public static String refusalOfUnknown(NodeId node) {
+    return "node " + node + " is not a member; add it with 'raftctl member add'";
+  }
+
+  /// Completes if a majority of the members belongs to another cluster, or if their leader does not
+  /// know this node.
+  public CompletableFuture<Void> found() {
+    return found;
+  }
+
+  void accepted(NodeId peer) {
+    foreign.remove(peer);
+  }
+
+  /// @param peers all current peers
+  void refused(NodeId peer, String reason, Set<NodeId> peers) {
+    if (reason.startsWith(OTHER_CLUSTER)) {
+      foreign.add(peer);
+    } else {
+      foreign.remove(peer);
+    }
+    foreign.retainAll(peers);
+    if (foreign.size() > (peers.size() + 1) / 2 || reason.equals(refusalOfUnknown(self))) {
+      found.complete(null);
+    }
+  }
+}
