@@ -46,7 +46,7 @@ public record Admission(
     }
     boolean isTyped = store != null && RequestFormat.isRequest(command);
     Request request = isTyped || isLimited ? KeyValueStore.requestOf(command) : null;
-    if (request instanceof Request.Settings) {
+    if (request instanceof Request.Settings || request instanceof Request.Alarm) {
       throw RequestException.invalid("only a leader writes the settings of the store");
     }
     if (request != null) {
@@ -64,7 +64,9 @@ public record Admission(
     } catch (StoreException refusal) {
       throw Refusal.of(refusal).exception();
     }
-    if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
+    if (request instanceof Request.Alarm) {
+      AccessControl.requireRole(caller.permissions(), ClientRole.OPERATE);
+    } else if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
       throw Refusal.PERMISSION_DENIED.exception();
     }
     checkKeys(caller, request);
@@ -214,6 +216,12 @@ public record Admission(
   /// this, because their keys may be out of date.
   boolean lacksQuota(byte[] command) {
     return store != null && !store.hasRoomFor(command) && node.status().leads();
+  }
+
+  boolean alarmRefuses(byte[] command) {
+    KeySpace keys = store == null ? null : store.keySpace();
+    boolean isRaised = keys != null && !keys.alarms().isEmpty() && node.status().leads();
+    return isRaised && store != null && !store.frees(command);
   }
 
   /// Like [#lacksQuota], for a command that is refused then. The quota may count as used from now

@@ -89,7 +89,7 @@ public record CommandService(
 
   private void propose(
       @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
-    if (header == null || !admission.lacksQuota(command)) {
+    if (header == null || !(admission.lacksQuota(command) || admission.alarmRefuses(command))) {
       proposeWithinQuota(header, command, timeout, done);
       return;
     }
@@ -112,7 +112,9 @@ public record CommandService(
 
   private void proposeWithinQuota(
       @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
-    if (admission.exceedsQuota(command)) {
+    if (admission.alarmRefuses(command)) {
+      done.accept(new Answer.Unavailable("an alarm is raised; run 'etcdctl alarm disarm'", true));
+    } else if (admission.exceedsQuota(command)) {
       done.accept(new Answer.Unavailable("the quota has no room for the command", true));
     } else if (header == null) {
       node.submit(new SessionCommand.Plain(newId(), command), timeout, done);

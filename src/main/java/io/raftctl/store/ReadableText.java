@@ -91,6 +91,8 @@ public final class ReadableText {
       case Request.LeaseGrant(long id, long seconds) ->
           "lease grant " + seconds + "s as " + lease(id);
       case Request.LeaseRevoke(long id) -> "lease revoke " + lease(id);
+      case Request.Alarm(long member, boolean isRaised) ->
+          (isRaised ? "alarm raise " : "alarm disarm ") + Long.toHexString(member);
       case Request.Settings(long historyBytes, boolean isAtQuota) ->
           "settings: "
               + (historyBytes == 0

@@ -5,6 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.proto.etcd.AlarmRequest;
+import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
+import io.raftctl.proto.etcd.AlarmType;
 import io.raftctl.proto.etcd.CompactionRequest;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.LeaseGrantRequest;
@@ -14,6 +17,7 @@ import io.raftctl.proto.etcd.LeaseLeasesRequest;
 import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
+import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.server.grpc.GrpcProblems;
@@ -80,6 +84,12 @@ public final class EtcdLink implements LeaderLink {
                   LeaseGrpc.getLeaseRevokeMethod(),
                   LeaseRevokeRequest.newBuilder().setID(id).build())
               .thenApply(reply -> new Result.LeaseRevoke(reply.getHeader().getRevision()));
+      case Request.Alarm(long member, boolean isRaised) -> {
+        var alarm = AlarmRequest.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE);
+        alarm.setAction(isRaised ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE);
+        yield send(to, MaintenanceGrpc.getAlarmMethod(), alarm.build())
+            .thenApply(reply -> new Result.Settings(reply.getHeader().getRevision()));
+      }
       case Request.LeaseTimes _, Request.Settings _ ->
           throw new AssertionError("only a leader writes it");
     };

@@ -63,7 +63,8 @@ public record HealthProbe(ServedNode served, StoreService store, AdminService ad
     if (leader == null) {
       return "RAFT NO LEADER";
     }
-    if (!mayBeFull && (admin.isFull(served.id()) || admin.isFull(leader))) {
+    boolean hasAlarm = !store.localKeys().alarms().isEmpty();
+    if (!mayBeFull && (hasAlarm || admin.isFull(served.id()) || admin.isFull(leader))) {
       return "ALARM NOSPACE";
     }
     String reason = reason(isLocal ? Check.SERIALIZABLE_READ : Check.LINEARIZABLE_READ);

@@ -5,9 +5,7 @@ import static io.raftctl.security.ClientRole.READ;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
-import io.raftctl.api.NodeReport;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.proto.etcd.AlarmMember;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmResponse;
@@ -24,12 +22,15 @@ import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Admission;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Refusal;
 import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.time.Duration;
 import java.util.List;
@@ -85,45 +86,58 @@ public record MaintenanceMethods(
     } else {
       reply.setLeader(EtcdIds.ofMember(now.leader()));
     }
-    if (now.diskFull() || now.memoryFull()) {
-      String self = Long.toUnsignedString(EtcdIds.ofMember(now.id()));
-      reply.addErrors("memberID:" + self + " alarm:NOSPACE ");
+    boolean isFull = now.diskFull() || now.memoryFull();
+    for (long member : isFull ? keys.alarms().plus(EtcdIds.ofMember(now.id())) : keys.alarms()) {
+      reply.addErrors("memberID:" + Long.toUnsignedString(member) + " alarm:NOSPACE ");
     }
     return reply.build();
   }
 
-  /// Nodes raise and end their alarms themselves.
-  private AlarmResponse alarm(Caller caller, AlarmRequest request) {
-    if (request.getAction() == AlarmAction.ACTIVATE) {
-      throw Status.UNIMPLEMENTED
-          .withDescription("alarms cannot be set; a node without room raises its own")
-          .asRuntimeException();
+  /// A full node raises and ends its alarm itself. An operator's alarm stays until it is disarmed.
+  private AlarmResponse alarm(Caller caller, AlarmRequest request) throws InterruptedException {
+    if (request.getAction() == AlarmAction.ACTIVATE && request.getAlarm() != AlarmType.NOSPACE) {
+      throw Status.UNIMPLEMENTED.withDescription("only NOSPACE can be raised").asRuntimeException();
     }
-    AlarmResponse none = AlarmResponse.getDefaultInstance();
-    AlarmResponse raised = request.getAlarm() == AlarmType.CORRUPT ? none : alarms();
-    if (request.getAction() == AlarmAction.GET) {
-      return raised;
+    if (request.getAlarm() == AlarmType.CORRUPT) {
+      return AlarmResponse.getDefaultInstance();
     }
+    Iterable<Long> members =
+        switch (request.getAction()) {
+          case GET, UNRECOGNIZED -> store.localKeys().alarms().plusAll(fullMembers());
+          case ACTIVATE -> change(caller, request.getMemberID(), true);
+          case DEACTIVATE -> disarm(caller, request.getMemberID());
+        };
+    AlarmResponse.Builder reply = AlarmResponse.newBuilder();
+    members.forEach(id -> reply.addAlarmsBuilder().setMemberID(id).setAlarm(AlarmType.NOSPACE));
+    return reply.build();
+  }
+
+  private List<Long> disarm(Caller caller, long member) throws InterruptedException {
     // A client that disarms an alarm must not believe that writes are taken again.
-    if (raised.getAlarmsList().stream().anyMatch(it -> it.getMemberID() == request.getMemberID())) {
+    if (fullMembers().contains(member)) {
       throw Status.FAILED_PRECONDITION
           .withDescription(
               "the node is still full, and its alarm ends by itself once it has room; "
                   + Refusal.NO_SPACE.hint())
           .asRuntimeException();
     }
-    return none;
+    KeySpace keys = Blocking.await(store.currentKeys(caller));
+    return keys.alarms().contains(member) ? change(caller, member, false) : List.of();
   }
 
-  private AlarmResponse alarms() {
-    AlarmResponse.Builder reply = AlarmResponse.newBuilder();
-    for (NodeReport node : admin.cluster().reports()) {
-      if (node.details().diskFull() || node.details().memoryFull()) {
-        long member = EtcdIds.ofMember(new NodeId(node.id()));
-        reply.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE));
-      }
-    }
-    return reply.build();
+  /// Returns the member once this node has applied the change. An older leader ignores a disarming.
+  private List<Long> change(Caller caller, long id, boolean raises) throws InterruptedException {
+    Request alarm = new Request.Alarm(id, raises);
+    var _ = Blocking.await(store.execute(caller.withWriteId(null), alarm, Result.class));
+    KeySpace keys = Blocking.await(store.currentKeys(caller));
+    return keys.alarms().contains(id) == raises ? List.of(id) : List.of();
+  }
+
+  private List<Long> fullMembers() {
+    return admin.cluster().reports().stream()
+        .filter(node -> node.details().diskFull() || node.details().memoryFull())
+        .map(node -> EtcdIds.ofMember(new NodeId(node.id())))
+        .toList();
   }
 
   private HashResponse hash(Caller caller) throws StoreException {

@@ -104,7 +104,7 @@ public final class StoreService implements AutoCloseable {
     return node.access().users();
   }
 
-  private CompletableFuture<KeySpace> currentKeys(Caller caller) {
+  public CompletableFuture<KeySpace> currentKeys(Caller caller) {
     return leader.read(
         caller, (timeout, keys, failed) -> store.read(timeout, keys::complete, failed), null);
   }

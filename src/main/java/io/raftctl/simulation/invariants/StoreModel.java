@@ -131,7 +131,7 @@ final class StoreModel {
             yield new Result.LeaseRevoke(now());
           }
           case Request.LeaseTimes _ -> new Result.LeaseTimes(revision);
-          case Request.Settings _ -> new Result.Settings(revision);
+          case Request.Settings _, Request.Alarm _ -> new Result.Settings(revision);
         };
     commit();
     bytesMax = LONG_HISTORY_BYTES;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// Builds a key space from the changes that another store has recorded, with their revisions.
 public final class KeyImport {
@@ -99,8 +100,8 @@ public final class KeyImport {
   /// The key space, whose history stays until it is compacted.
   public KeySpace finish() throws IOException {
     skipTo(changed);
-    return KeySpace.of(
-        revision, compacted, pairs, leases, history, new Request.Settings(Long.MAX_VALUE, false));
+    var limits = new KeySpace.Limits(new Request.Settings(Long.MAX_VALUE, false), TreePSet.empty());
+    return KeySpace.of(revision, compacted, pairs, leases, history, limits);
   }
 
   private static void require(boolean holds, String problem) throws ContradictionException {

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// All keys at one revision, with the leases and the history since the compacted revision.
 ///
@@ -41,7 +42,7 @@ public final class KeySpace implements StateMachine.State {
           0,
           KeyHistory.startingAt(0),
           UnrecordedWrite.NONE,
-          Request.Settings.DEFAULT);
+          new Limits(Request.Settings.DEFAULT, TreePSet.empty()));
 
   private final long revision;
   private final long compacted;
@@ -53,7 +54,9 @@ public final class KeySpace implements StateMachine.State {
 
   private final KeyHistory history;
   private final UnrecordedWrite unrecorded;
-  private final Request.Settings settings;
+  private final Limits limits;
+
+  record Limits(Request.Settings settings, TreePSet<Long> alarms) {}
 
   private KeySpace(
       long revision,
@@ -63,7 +66,7 @@ public final class KeySpace implements StateMachine.State {
       long length,
       KeyHistory history,
       UnrecordedWrite unrecorded,
-      Request.Settings settings) {
+      Limits limits) {
     this.revision = revision;
     this.compacted = compacted;
     this.pairs = pairs;
@@ -71,7 +74,7 @@ public final class KeySpace implements StateMachine.State {
     this.length = length;
     this.history = history;
     this.unrecorded = unrecorded;
-    this.settings = settings;
+    this.limits = limits;
   }
 
   /// A key space of stored parts, in linear time.
@@ -84,7 +87,7 @@ public final class KeySpace implements StateMachine.State {
       KeyTree pairs,
       TreePMap<Long, Lease> leases,
       KeyHistory history,
-      Request.Settings settings)
+      Limits limits)
       throws IOException {
     TreePMap<Long, Lease> attached = leases;
     long length = 0;
@@ -100,7 +103,7 @@ public final class KeySpace implements StateMachine.State {
       }
     }
     return new KeySpace(
-        revision, compacted, pairs, attached, length, history, UnrecordedWrite.NONE, settings);
+        revision, compacted, pairs, attached, length, history, UnrecordedWrite.NONE, limits);
   }
 
   /// The same keys, with revisions from now on. Takes constant time.
@@ -113,7 +116,7 @@ public final class KeySpace implements StateMachine.State {
     }
     long oldest = pairs.size() == 0 ? NOT_COMPACTED : 2;
     return new KeySpace(
-        1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded, settings);
+        1, oldest, pairs, leases, length, KeyHistory.startingAt(1), unrecorded, limits);
   }
 
   /// The same keys at a much later revision. The revisions in between count as compacted, and the
@@ -124,7 +127,7 @@ public final class KeySpace implements StateMachine.State {
     assert hasRevisions() : "revisions begin before they are raised";
     long next = wanted > revision ? wanted : revision + SKIPPED_WITHOUT_CLOCK;
     return new KeySpace(
-        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded, settings);
+        next, compacted, pairs, leases, length, history.skippedTo(next), unrecorded, limits);
   }
 
   /// The same keys, with the whole time for each lease. A restore may have lost renewals.
@@ -135,7 +138,7 @@ public final class KeySpace implements StateMachine.State {
         renewed = renewed.plus(lease.id(), lease.withRemaining(lease.ttlSeconds()));
       }
     }
-    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, settings);
+    return new KeySpace(revision, compacted, pairs, renewed, length, history, unrecorded, limits);
   }
 
   /// Whether writes make revisions. Until then, each key has revision 1 and version 1.
@@ -184,11 +187,16 @@ public final class KeySpace implements StateMachine.State {
   /// Whether the history may be as long as clients of etcd need it. This is so from the first
   /// request on.
   public boolean hasLongHistory() {
-    return history.isLong() || settings.historyBytes() > 0;
+    return history.isLong() || settings().historyBytes() > 0;
   }
 
   public Request.Settings settings() {
-    return settings;
+    return limits.settings;
+  }
+
+  /// The members of the raised [Request.Alarm]s, ascending.
+  public TreePSet<Long> alarms() {
+    return limits.alarms;
   }
 
   /// The number of keys.
@@ -213,7 +221,7 @@ public final class KeySpace implements StateMachine.State {
 
   /// The size of the events of one write beyond which the history does not take them.
   long writeBytesMax() {
-    return Math.max(KeyHistory.LONG_BYTES_MAX, settings.historyBytes());
+    return Math.max(KeyHistory.LONG_BYTES_MAX, settings().historyBytes());
   }
 
   /// All leases by id.
@@ -232,24 +240,29 @@ public final class KeySpace implements StateMachine.State {
   ///
   /// @throws StoreException if it is refused
   public Applied apply(Request request) throws StoreException {
-    if (request instanceof Request.Compact(long at)) {
-      KeySpace next = compact(at);
-      return new Applied(next.withLongHistory(), new Result.Compact(revision));
-    }
-    if (request instanceof Request.Settings next) {
-      return new Applied(
-          new KeySpace(revision, compacted, pairs, leases, length, history, unrecorded, next),
-          new Result.Settings(revision));
-    }
-    Update update = new Update(this);
-    return update.applied(update.run(request));
+    return switch (request) {
+      case Request.Compact(long at) ->
+          new Applied(compact(at).withLongHistory(), new Result.Compact(revision));
+      case Request.Settings next -> with(new Limits(next, alarms()));
+      case Request.Alarm(long id, boolean isRaised) ->
+          with(new Limits(settings(), isRaised ? alarms().plus(id) : alarms().minus(id)));
+      default -> {
+        Update update = new Update(this);
+        yield update.applied(update.run(request));
+      }
+    };
+  }
+
+  private Applied with(Limits next) {
+    var space = new KeySpace(revision, compacted, pairs, leases, length, history, unrecorded, next);
+    return new Applied(space, new Result.Settings(revision));
   }
 
   KeySpace withLongHistory() {
     return history.isLong()
         ? this
         : new KeySpace(
-            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, settings);
+            revision, compacted, pairs, leases, length, history.asLong(), unrecorded, limits);
   }
 
   /// Runs the request of a text command. Unlike [#apply], it takes the empty key, needs no
@@ -311,7 +324,8 @@ public final class KeySpace implements StateMachine.State {
           Request.Compact _,
           Request.LeaseGrant _,
           Request.LeaseTimes _,
-          Request.Settings _ ->
+          Request.Settings _,
+          Request.Alarm _ ->
           1;
     };
   }
@@ -385,12 +399,12 @@ public final class KeySpace implements StateMachine.State {
     }
     if (dropsLastWrite) {
       KeyHistory none = KeyHistory.startingAt(revision);
-      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded, settings);
+      return new KeySpace(revision, at, pairs, leases, length, none, unrecorded, limits);
     }
     // The events of revision `at` can still be watched, so the history begins one revision earlier.
     long first = history.skips(at) ? at : at - 1;
     KeyHistory left = first > history.first() ? history.since(first) : history;
-    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, settings);
+    return new KeySpace(revision, at, pairs, leases, length, left, unrecorded, limits);
   }
 
   /// The key space after a write.
@@ -399,14 +413,14 @@ public final class KeySpace implements StateMachine.State {
   KeySpace next(KeyTree now, TreePMap<Long, Lease> held, long growth, List<KeyChange> events) {
     if (events.isEmpty() || !hasRevisions()) {
       return new KeySpace(
-          revision, compacted, now, held, length + growth, history, unrecorded, settings);
+          revision, compacted, now, held, length + growth, history, unrecorded, limits);
     }
-    KeyHistory longer = history.with(revision, pairs, events, settings.historyBytes());
+    KeyHistory longer = history.with(revision, pairs, events, settings().historyBytes());
     // The revision before this write remains readable, as after a compaction.
     long oldest =
         longer.first() > history.first() ? Math.min(longer.first() + 1, revision) : compacted;
     return new KeySpace(
-        revision + 1, oldest, now, held, length + growth, longer, unrecorded, settings);
+        revision + 1, oldest, now, held, length + growth, longer, unrecorded, limits);
   }
 
   /// The key space after a write whose events need more memory than a whole history may take. It is
@@ -421,7 +435,7 @@ public final class KeySpace implements StateMachine.State {
     long next = revision + 1;
     KeyHistory none = KeyHistory.startingAt(next);
     UnrecordedWrite write = new UnrecordedWrite(next, first, last);
-    return new KeySpace(next, next, now, held, length + growth, none, write, settings)
+    return new KeySpace(next, next, now, held, length + growth, none, write, limits)
         .withLongHistory();
   }
 

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /// A key space in a snapshot: the keys at the beginning of the history ([KeyHistory#first]), and
 /// all events since then. [FieldFormat] has the common parts.
@@ -20,6 +21,7 @@ import org.pcollections.TreePMap;
 /// state   version (1 byte)  in version 4: historyBytes (8)  isAtQuota (1)
 ///         compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
+///         alarm …, each as 1 (1 byte) and its member (8); earlier releases do not read them
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
 /// event   flags (1 byte): 1 deletion, 2 first event of its revision, 4 attached to a lease
@@ -93,6 +95,10 @@ public final class KeySpaceFormat {
       write(chunk.events(), chunk.start(), out);
     }
     out.writeLong(END);
+    for (long member : space.alarms()) {
+      out.writeByte(1);
+      out.writeLong(member);
+    }
   }
 
   private static void write(List<KeyChange> events, long start, DataOutputStream out)
@@ -177,6 +183,10 @@ public final class KeySpaceFormat {
           history.withOpen(history.open().with(events), false).counting(start, keys, events.size());
     }
     require(revision != 0);
+    TreePSet<Long> alarms = TreePSet.empty();
+    while (in.read() == 1) {
+      alarms = alarms.plus(in.readLong());
+    }
     return KeySpace.of(
         revision,
         // The snapshot may name the revision after the newest one, which has the same meaning.
@@ -184,7 +194,7 @@ public final class KeySpaceFormat {
         pairs,
         leases,
         isLong ? history.asLong() : history,
-        settings);
+        new KeySpace.Limits(settings, alarms));
   }
 
   private static KeyTree readKeys(DataInputStream in) throws IOException {

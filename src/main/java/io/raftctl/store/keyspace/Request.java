@@ -24,7 +24,7 @@ public sealed interface Request {
               && txn.success().stream().allMatch(it -> it.usesOnly(readable, writable))
               && txn.failure().stream().allMatch(it -> it.usesOnly(readable, writable));
       case LeaseGrant _ -> true;
-      case Compact _, LeaseRevoke _, LeaseTimes _, Settings _ -> writable.isAll();
+      case Compact _, LeaseRevoke _, LeaseTimes _, Settings _, Alarm _ -> writable.isAll();
     };
   }
 
@@ -42,7 +42,8 @@ public sealed interface Request {
           LeaseGrant _,
           LeaseRevoke _,
           LeaseTimes _,
-          Settings _ ->
+          Settings _,
+          Alarm _ ->
           List.of();
     };
   }
@@ -207,6 +208,10 @@ public sealed interface Request {
   record Settings(long historyBytes, boolean isAtQuota) implements Request {
     public static final Settings DEFAULT = new Settings(0, false);
   }
+
+  /// Raises or disarms an operator's alarm NOSPACE, which etcd's id of a member names. Earlier
+  /// releases skip this request, so applying other requests must never depend on alarms.
+  record Alarm(long member, boolean isRaised) implements Request {}
 
   /// @param seconds the time until the lease ends, unless it is renewed
   record RemainingTime(long lease, long seconds) {}

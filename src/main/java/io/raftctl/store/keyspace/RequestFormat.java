@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 /// 7 revoke     id (8)
 /// 8 times      leases (list of lease (8) and seconds (8))
 /// 9 settings   historyBytes (8)  isAtQuota (1)
+/// 10 alarm     member (8)  isRaised (1)
 /// keys         start (bytes)  end (bytes)
 /// compare      keys  target (1)  relation (1)  number (8)  value (bytes)
 /// flags        bits in the order of the record's fields, the lowest first
@@ -42,6 +43,7 @@ public final class RequestFormat {
   private static final byte REVOKE = 7;
   private static final byte TIMES = 8;
   private static final byte SETTINGS = 9;
+  private static final byte ALARM = 10;
 
   /// The deepest nesting of transactions. Each level needs some stack of the applying thread.
   static final int DEPTH_MAX = 128;
@@ -103,6 +105,11 @@ public final class RequestFormat {
         out.writeByte(TIMES);
         FieldFormat.write(times.leases(), out, RequestFormat::write);
       }
+      case Request.Alarm(long member, boolean isRaised) -> {
+        out.writeByte(ALARM);
+        out.writeLong(member);
+        out.writeBoolean(isRaised);
+      }
       case Request.Settings(long historyBytes, boolean isAtQuota) -> {
         out.writeByte(SETTINGS);
         out.writeLong(historyBytes);
@@ -158,7 +165,7 @@ public final class RequestFormat {
   /// times of leases or settings, or it is a transaction without puts.
   public static boolean frees(byte[] command) {
     return switch (kind(command)) {
-      case DELETE, COMPACT, REVOKE, TIMES, SETTINGS -> true;
+      case DELETE, COMPACT, REVOKE, TIMES, SETTINGS, ALARM -> true;
       case TXN -> {
         try {
           yield decode(command) instanceof Request.Txn txn && !txn.puts();
@@ -226,6 +233,7 @@ public final class RequestFormat {
       case TIMES ->
           new Request.LeaseTimes(
               FieldFormat.list(in, it -> new Request.RemainingTime(it.readLong(), it.readLong())));
+      case ALARM -> new Request.Alarm(in.readLong(), in.readBoolean());
       case SETTINGS -> new Request.Settings(in.readLong(), in.readBoolean());
       default -> throw new IOException("it has the unknown kind " + kind);
     };

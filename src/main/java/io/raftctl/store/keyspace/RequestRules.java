@@ -59,7 +59,8 @@ public final class RequestRules {
           Request.LeaseGrant _,
           Request.LeaseRevoke _,
           Request.LeaseTimes _,
-          Request.Settings _ -> {}
+          Request.Settings _,
+          Request.Alarm _ -> {}
     }
   }
 

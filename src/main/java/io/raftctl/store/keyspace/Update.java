@@ -84,7 +84,8 @@ final class Update {
       case Request.LeaseGrant grant -> grant(grant);
       case Request.LeaseRevoke revoke -> revoke(revoke.id());
       case Request.LeaseTimes times -> record(times);
-      case Request.Compact _, Request.Settings _ -> throw new AssertionError("it changes no keys");
+      case Request.Compact _, Request.Settings _, Request.Alarm _ ->
+          throw new AssertionError("it changes no keys");
     };
   }
 

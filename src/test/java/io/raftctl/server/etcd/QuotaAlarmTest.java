@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.raftctl.api.CommandSize;
+import io.raftctl.proto.etcd.AlarmMember;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmType;
@@ -16,6 +17,7 @@ import io.raftctl.proto.etcd.KVGrpc.KVBlockingStub;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
 import io.raftctl.testing.Await;
@@ -31,7 +33,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The alarm of a cluster that has reached its quota.
+/// The alarm of a cluster that has reached its quota, and the alarms of an operator.
 class QuotaAlarmTest {
   private static final EtcdSettings SMALL_QUOTA =
       new EtcdSettings(
@@ -70,6 +72,41 @@ class QuotaAlarmTest {
           }
           return found.equals(List.of(status, status, status));
         });
+  }
+
+  private static List<Long> alarm(Channel node, AlarmAction action, long member) {
+    var request =
+        AlarmRequest.newBuilder().setAction(action).setAlarm(AlarmType.NOSPACE).setMemberID(member);
+    return MaintenanceGrpc.newBlockingStub(node).alarm(request.build()).getAlarmsList().stream()
+        .map(AlarmMember::getMemberID)
+        .toList();
+  }
+
+  @Test
+  void alarmsOfAnOperatorRefusePutsUntilTheLastIsDisarmed(@TempDir Path folder) throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder)) {
+      List<? extends Channel> all = nodes.channels();
+      KVBlockingStub kv = KVGrpc.newBlockingStub(all.getFirst());
+      var _ = kv.put(PUT);
+      for (int i = 0; i < 3; i++) {
+        assertThat(alarm(all.get(i), AlarmAction.ACTIVATE, i)).containsExactly((long) i);
+      }
+      assertThat(alarm(all.getLast(), AlarmAction.GET, 0)).containsExactly(0L, 1L, 2L);
+      MaintenanceBlockingStub last = MaintenanceGrpc.newBlockingStub(all.getLast());
+      assertThat(last.status(StatusRequest.getDefaultInstance()).getErrorsList())
+          .contains("memberID:1 alarm:NOSPACE ");
+      awaitHealth(nodes, "", 503);
+      DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(KEY).build();
+      assertThat(kv.deleteRange(delete).getDeleted()).isOne();
+
+      for (int i = 0; i < 3; i++) {
+        assertThatThrownBy(() -> kv.put(PUT)).hasMessageContaining("database space exceeded");
+        assertThat(alarm(all.get(2 - i), AlarmAction.DEACTIVATE, i)).containsExactly((long) i);
+        assertThat(alarm(all.get(i), AlarmAction.DEACTIVATE, i)).isEmpty();
+      }
+      assertThat(kv.put(PUT).getHeader().getRevision()).isEqualTo(4);
+      awaitHealth(nodes, "", 200);
+    }
   }
 
   @Test

@@ -52,11 +52,15 @@ class StoreUpkeepTest implements NodeStore {
     upkeep.check();
   }
 
-  private KeyValueStore restarted(long quotaBytes) throws IOException {
+  private byte[] snapshot() throws IOException {
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     store.state().write(snapshot);
+    return snapshot.toByteArray();
+  }
+
+  private KeyValueStore restarted(long quotaBytes) throws IOException {
     KeyValueStore next = new KeyValueStore(quotaBytes);
-    next.restore(next.read(new ByteArrayInputStream(snapshot.toByteArray())));
+    next.restore(next.read(new ByteArrayInputStream(snapshot())));
     return next;
   }
 
@@ -104,6 +108,20 @@ class StoreUpkeepTest implements NodeStore {
     store = restarted(5_000_000);
     update(0, 0, 1 << 30);
     assertThat(keysOrNone().settings()).isEqualTo(Request.Settings.DEFAULT);
+  }
+
+  @Test
+  void alarmsOfAnOperatorOutliveNewSettingsAndFollowTheOldSnapshotFormat() throws IOException {
+    update(1, 0, 1 << 30);
+    byte[] before = snapshot();
+    for (long member : List.of(0L, -1L)) {
+      assertThat(store.apply(0, RequestFormat.encode(new Request.Alarm(member, true))).ok())
+          .isTrue();
+    }
+    assertThat(snapshot()).startsWith(before).hasSize(before.length + 18);
+    update(1, ALL, 1 << 30); // A put in the log is applied, as in releases that skip alarms.
+    store = restarted(ALL);
+    assertThat(keysOrNone().alarms()).containsExactly(-1L, 0L);
   }
 
   @Override

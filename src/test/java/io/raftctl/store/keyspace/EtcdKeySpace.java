@@ -74,7 +74,7 @@ final class EtcdKeySpace implements AutoCloseable {
                 kv.compact(CompactionRequest.newBuilder().setRevision(revision).build())
                     .getHeader()
                     .getRevision());
-        case Request.LeaseTimes _, Request.Settings _ ->
+        case Request.LeaseTimes _, Request.Settings _, Request.Alarm _ ->
             throw new AssertionError("no client sends it");
         case Request.LeaseGrant(long id, long ttl) -> {
           LeaseGrantResponse reply =

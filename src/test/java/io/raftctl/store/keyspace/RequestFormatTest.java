@@ -71,6 +71,7 @@ class RequestFormatTest {
         Arguments.of(new Request.Compact(6), "05 0000000000000006"),
         Arguments.of(new Request.LeaseGrant(7, 60), "06 0000000000000007 000000000000003c"),
         Arguments.of(new Request.Settings(5, true), "09 0000000000000005 01"),
+        Arguments.of(new Request.Alarm(5, true), "0a 0000000000000005 01"),
         Arguments.of(new Request.LeaseRevoke(7), "07 0000000000000007"),
         Arguments.of(
             new Request.LeaseTimes(List.of(new Request.RemainingTime(7, 30))),
