@@ -93,6 +93,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private long nextId;
 
   private boolean progressRequested;
+  private boolean wasLoginRefused;
   private boolean ended;
 
   /// @param replyBytesMax once a reply has this size, it gets no events of further revisions
@@ -211,7 +212,8 @@ final class WatchStream implements RequestStream<WatchRequest> {
     }
     if (cancelled && !ended) {
       end();
-    } else if (!ended && isOver()) {
+    } else if (!ended && isOver() && !wasLoginRefused) {
+      // After a refused login, jetcd retries the watch only if this stream has no error.
       end();
       // After a normal end, jetcd would tell its listener a second time that the watch is closed.
       client.end(Refusal.WATCH_CANCELED.exception());
@@ -268,6 +270,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
     long now = newest == null ? store.keysOrNone().revision() : newest.join();
     WatchReply.Reason denial = access.refusal(wanted.keys());
+    wasLoginRefused = denial == WatchReply.Reason.INVALID_LOGIN;
     if (denial != null) {
       refuse(denial);
     } else if (wanted.keys().isEmpty()) {

@@ -20,6 +20,8 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.UnlockRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest;
+import io.raftctl.proto.etcd.WatchGrpc;
+import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
@@ -32,6 +34,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -219,6 +223,23 @@ class AuthStreamsTest {
     revoke("cyd", "c");
     assertThatThrownBy(() -> renew(renewals(as(0, ended)), lease))
         .hasMessageContaining("permission denied");
+  }
+
+  /// jetcd half-closes the stream before it logs in again, and gives up if an error follows.
+  @Test
+  void halfClosedStreamStaysOpenAfterAnInvalidLogin() throws Exception {
+    String ended = user("fay", "f");
+    auth("user/changepw", "{'name':'fay','password':'new'}");
+    var stream = WatchGrpc.newBlockingV2Stub(as(0, ended)).watch();
+    var create = WatchCreateRequest.newBuilder().setKey(copyFromUtf8("f"));
+    stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
+    stream.halfClose();
+    assertThat(stream.read().getCancelReason()).endsWith("invalid auth token");
+
+    put("f", 0); // An end of the stream would arrive before this reply.
+    assertThatThrownBy(() -> stream.read(50, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    stream.cancel("the test is over", null);
   }
 
   @Test
