@@ -106,6 +106,7 @@ public final class EtcdMembers implements AutoCloseable {
         member,
         order
             .with("RAFTCTL_JAVA_OPTS", javaOptions)
+            .inOwnSession()
             .start(folder.resolve("m.out"), logFile(member)));
   }
 

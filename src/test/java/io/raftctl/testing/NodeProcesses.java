@@ -70,7 +70,8 @@ public final class NodeProcesses {
   public Process start(String name, Order order) throws Exception {
     Path ready = folder.resolve(name + ".ready");
     Files.deleteIfExists(ready);
-    Process process = order.start(folder.resolve(name + ".out"), folder.resolve(name + ".err"));
+    Process process =
+        order.inOwnSession().start(folder.resolve(name + ".out"), folder.resolve(name + ".err"));
     processes.add(process);
     Await.until(
         "node " + name + " serves",

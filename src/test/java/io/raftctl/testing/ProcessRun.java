@@ -23,6 +23,14 @@ import java.util.stream.Stream;
 /// @param err all of standard error
 public record ProcessRun(int exit, String out, String err) {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
+  private static final Path SETSID = Path.of("/usr/bin/setsid");
+
+  static {
+    // Ctrl-C does not reach other sessions.
+    Runnable killAll =
+        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    Runtime.getRuntime().addShutdownHook(new Thread(killAll));
+  }
 
   /// Expects this exit code. A failure also shows what the process wrote.
   public void assertExit(int expected) {
@@ -57,6 +65,15 @@ public record ProcessRun(int exit, String out, String err) {
     /// The same with text on standard input.
     public Order reading(String text) {
       return new Order(command, folder, environment, text);
+    }
+
+    /// The same in a session of its own, like the nodes of a local cluster. Linux shares the
+    /// processors equally among sessions, so nodes in the session of the tests would starve beside
+    /// those.
+    public Order inOwnSession() {
+      Stream<String> prefix = Files.exists(SETSID) ? Stream.of(SETSID.toString()) : Stream.of();
+      return new Order(
+          Stream.concat(prefix, command.stream()).toList(), folder, environment, input);
     }
 
     /// Starts the command, and returns the running process with an open standard input. The output

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs `raftctl torture` on real processes. Only long runs inject faults.
 @Timeout(900)
@@ -59,8 +59,9 @@ class TortureEndToEndTest {
   void eachFaultHasAnEffectAndBreaksNothing() throws Exception {
     ProcessRun run =
         torture(
-            ("torture --tls --rounds %d --nemesis %s -n 3 --seed 1 --workload bank -o json"
-                    + " --history h.jsonl --report page.html")
+            ("torture --rounds %d --nemesis %s -n 3 --seed 1 --workload bank -o json"
+                    + " --history h.jsonl --report page.html"
+                    + (Depth.IS_FULL ? " --tls" : ""))
                 .formatted(FAULTS.size(), String.join(",", FAULTS))
                 .split(" "));
     assertThat(run.exit()).as(run.out() + run.err()).isZero();
@@ -98,17 +99,14 @@ class TortureEndToEndTest {
     check.assertExit(0);
   }
 
-  static List<String> workloads() {
-    return List.of("lock", "append");
-  }
-
   @ParameterizedTest
-  @MethodSource("workloads")
+  @CsvSource({"lock, --nodes=3", "append, --nodes=3", "register, --nodes=2 --tls"})
   @LongRun
-  void historyOfAWorkloadIsLinearizable(String workload) throws Exception {
+  void historyOfAWorkloadIsLinearizable(String workload, String cluster) throws Exception {
     ProcessRun run =
         torture(
-            ("torture --rounds 1 -n 3 --nemesis partition --history h.jsonl --workload " + workload)
+            "torture --rounds 1 --nemesis partition --history h.jsonl --workload %s %s"
+                .formatted(workload, cluster)
                 .split(" "));
     assertThat(run.exit()).as(run.out() + run.err()).isZero();
     assertThat(run.out()).contains(" of the " + workload + " workload: linearizable");
@@ -123,7 +121,7 @@ class TortureEndToEndTest {
   @LongRun
   void deletedListIsFound() throws Exception {
     Process torture =
-        start("torture", "--nemesis", "pause", "-n", "1", "--seed", "3", "--workload", "append");
+        start("torture", "--nemesis", "clock", "-n", "1", "--seed", "3", "--workload", "append");
     try {
       awaitRound();
       StringBuilder deletions = new StringBuilder();
@@ -151,7 +149,7 @@ class TortureEndToEndTest {
   @LongRun
   void foreignWriteIsFoundAndDrawn() throws Exception {
     Process torture =
-        start("torture", "--nemesis", "pause", "-n", "1", "--seed", "3", "--report", "page.html");
+        start("torture", "--nemesis", "clock", "-n", "1", "--seed", "3", "--report", "page.html");
     try {
       awaitRound();
       StringBuilder foreign = new StringBuilder();
@@ -169,7 +167,7 @@ class TortureEndToEndTest {
           .hasLineCount(1)
           .containsPattern(
               "round [0-9]+: no order of the operations on torture-[0-9]+-rw[1-3] explains")
-          .contains("history.html", "raftctl torture --seed 3 --nodes 1 --nemesis pause");
+          .contains("history.html", "raftctl torture --seed 3 --nodes 1 --nemesis clock");
       assertThat(directory().resolve("history.html")).exists();
       assertThat(read("page.html")).contains("is not linearizable", "Unexplained answer");
       ProcessRun check = inProcess("check", directory().resolve("history.jsonl").toString());
