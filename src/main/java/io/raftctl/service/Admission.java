@@ -7,6 +7,7 @@ import io.raftctl.api.Problem;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeyRange;
@@ -66,6 +67,10 @@ public record Admission(
     }
     if (request instanceof Request.Alarm) {
       AccessControl.requireRole(caller.permissions(), ClientRole.OPERATE);
+      if (node.status().members().formats() < FormatVersion.RELEASE_0_4) {
+        throw Refusal.NOT_CAPABLE.exception(
+            "not capable: alarms need release 0.4.0 on all nodes; upgrade them");
+      }
     } else if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
       throw Refusal.PERMISSION_DENIED.exception();
     }

@@ -48,6 +48,8 @@ class UpgradeEndToEndTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("1", "2", "3");
   private static final List<String> HOSTS = List.of(LocalCluster.HOST);
+  private static final String ALARM = "/v3/maintenance/alarm";
+  private static final Map<String, String> RAISE = Map.of("action", "ACTIVATE", "alarm", "NOSPACE");
   private static final String TOKEN = Tokens.hash(Tokens.create());
   private static final TokenList.Token READER = new TokenList.Token("", "", List.of("read"), "", 0);
 
@@ -124,7 +126,12 @@ class UpgradeEndToEndTest {
               .hasMessageContaining("earlier release");
         }
         if (release == ReleasedJar.RELEASE_0_2 && upgraded.size() == 1) {
-          requireNoUsers(node);
+          // The nodes of 0.2.0 could not read the entry, and would admit everybody.
+          assertThatThrownBy(() -> post(node, "/v3/auth/role/add", Map.of("name", "app")))
+              .hasMessageContaining("not capable");
+        }
+        if (release == ReleasedJar.RELEASE_0_3 && upgraded.size() == 2) {
+          assertThatThrownBy(() -> post(node, ALARM, RAISE)).hasMessageContaining("not capable");
         }
       }
       counted.stop();
@@ -142,13 +149,7 @@ class UpgradeEndToEndTest {
     // The cluster writes the newest formats now.
     assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
-    if (release == ReleasedJar.RELEASE_0_3) {
-      assertThat(startsWithOldRelease(last)).as("the formats are still those of 0.3.0").isTrue();
-      assertThat(
-              cluster.await(seen -> seen.converged(cluster.ids()), WAIT).converged(cluster.ids()))
-          .isTrue();
-      return;
-    }
+    Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
     Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
     assertThat(Files.readString(last.log())).contains("upgrade this node");
   }
@@ -170,13 +171,8 @@ class UpgradeEndToEndTest {
         "writes are acknowledged", () -> counted.acknowledged() > before + Depth.count(100, 500));
   }
 
-  /// The nodes of 0.2.0 could not read the entry, and would admit everybody.
-  private static void requireNoUsers(NodeProcess upgraded) {
-    var request = new JsonObject(Map.of("name", "app"));
-    assertThatThrownBy(
-            () ->
-                NodeClient.at(upgraded.address().toString(), WAIT)
-                    .read("/v3/auth/role/add", request, json -> json))
-        .hasMessageContaining("not capable");
+  private static JsonObject post(NodeProcess node, String path, Map<String, String> fields)
+      throws Exception {
+    return NodeClient.at(node.address(), WAIT).read(path, new JsonObject(fields), json -> json);
   }
 }

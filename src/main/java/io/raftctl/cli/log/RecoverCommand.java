@@ -1,6 +1,5 @@
 package io.raftctl.cli.log;
 
-
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.NewNode;
 import io.raftctl.cli.command.Options;

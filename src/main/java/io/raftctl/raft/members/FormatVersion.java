@@ -26,8 +26,11 @@ public final class FormatVersion {
   /// because older releases refuse the directories of its first members.
   public static final int RELEASE_0_3 = 4;
 
+  /// The formats that release 0.4.0 adds: the alarms of an operator.
+  public static final int RELEASE_0_4 = 5;
+
   /// The newest version that this release understands.
-  public static final int NEWEST = RELEASE_0_3;
+  public static final int NEWEST = RELEASE_0_4;
 
   private FormatVersion() {}
 }

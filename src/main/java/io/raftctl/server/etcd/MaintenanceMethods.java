@@ -98,8 +98,9 @@ public record MaintenanceMethods(
     if (request.getAction() == AlarmAction.ACTIVATE && request.getAlarm() != AlarmType.NOSPACE) {
       throw Status.UNIMPLEMENTED.withDescription("only NOSPACE can be raised").asRuntimeException();
     }
+    var reply = AlarmResponse.newBuilder().setHeader(ids.header(store.localKeys().revision()));
     if (request.getAlarm() == AlarmType.CORRUPT) {
-      return AlarmResponse.getDefaultInstance();
+      return reply.build();
     }
     Iterable<Long> members =
         switch (request.getAction()) {
@@ -107,7 +108,7 @@ public record MaintenanceMethods(
           case ACTIVATE -> change(caller, request.getMemberID(), true);
           case DEACTIVATE -> disarm(caller, request.getMemberID());
         };
-    AlarmResponse.Builder reply = AlarmResponse.newBuilder();
+
     members.forEach(id -> reply.addAlarmsBuilder().setMemberID(id).setAlarm(AlarmType.NOSPACE));
     return reply.build();
   }
@@ -121,16 +122,20 @@ public record MaintenanceMethods(
                   + Refusal.NO_SPACE.hint())
           .asRuntimeException();
     }
-    KeySpace keys = Blocking.await(store.currentKeys(caller));
-    return keys.alarms().contains(member) ? change(caller, member, false) : List.of();
+    return change(caller, member, false);
   }
 
-  /// Returns the member once this node has applied the change. An older leader ignores a disarming.
+  /// Returns the member once this node has applied the change. The list is empty if there was no
+  /// alarm to disarm.
   private List<Long> change(Caller caller, long id, boolean raises) throws InterruptedException {
+    boolean wasRaised = Blocking.await(store.currentKeys(caller)).alarms().contains(id);
+    if (!raises && !wasRaised) {
+      return List.of();
+    }
     Request alarm = new Request.Alarm(id, raises);
     var _ = Blocking.await(store.execute(caller.withWriteId(null), alarm, Result.class));
-    KeySpace keys = Blocking.await(store.currentKeys(caller));
-    return keys.alarms().contains(id) == raises ? List.of(id) : List.of();
+    var _ = Blocking.await(store.currentKeys(caller));
+    return List.of(id);
   }
 
   private List<Long> fullMembers() {

@@ -21,7 +21,7 @@ import org.pcollections.TreePSet;
 /// state   version (1 byte)  in version 4: historyBytes (8)  isAtQuota (1)
 ///         compacted (8)  number of leases (8)  lease …, ids ascending
 ///         number of keys (8)  pair …, keys ascending  long history (1)  chunk …  -1 (8)
-///         alarm …, each as 1 (1 byte) and its member (8); earlier releases do not read them
+///         alarm …, each as 1 (1 byte) and its member (8)
 /// lease   id (8)  ttlSeconds (8)  remainingSeconds (8)
 /// chunk   revision at its beginning (8)  number of events (4)  event …
 /// event   flags (1 byte): 1 deletion, 2 first event of its revision, 4 attached to a lease

@@ -209,8 +209,9 @@ public sealed interface Request {
     public static final Settings DEFAULT = new Settings(0, false);
   }
 
-  /// Raises or disarms an operator's alarm NOSPACE, which etcd's id of a member names. Earlier
-  /// releases skip this request, so applying other requests must never depend on alarms.
+  /// Raises or disarms an operator's alarm NOSPACE. It needs the formats of release 0.4.0.
+  ///
+  /// @param member etcd's id of the member that the alarm names
   record Alarm(long member, boolean isRaised) implements Request {}
 
   /// @param seconds the time until the lease ends, unless it is renewed

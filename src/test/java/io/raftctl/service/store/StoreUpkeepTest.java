@@ -111,7 +111,7 @@ class StoreUpkeepTest implements NodeStore {
   }
 
   @Test
-  void alarmsOfAnOperatorOutliveNewSettingsAndFollowTheOldSnapshotFormat() throws IOException {
+  void alarmsOfAnOperatorOutliveNewSettingsAndRestarts() throws IOException {
     update(1, 0, 1 << 30);
     byte[] before = snapshot();
     for (long member : List.of(0L, -1L)) {
@@ -119,7 +119,7 @@ class StoreUpkeepTest implements NodeStore {
           .isTrue();
     }
     assertThat(snapshot()).startsWith(before).hasSize(before.length + 18);
-    update(1, ALL, 1 << 30); // A put in the log is applied, as in releases that skip alarms.
+    update(1, ALL, 1 << 30);
     store = restarted(ALL);
     assertThat(keysOrNone().alarms()).containsExactly(-1L, 0L);
   }
