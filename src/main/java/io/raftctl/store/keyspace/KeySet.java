@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class KeySet {
   private static final Bytes LOWEST = Bytes.EMPTY.with(0);
 
+  /// The check of a range follows so many parts of different sets before it uses [#merged].
+  private static final int STEPS_MAX = 8;
+
   public static final KeySet ALL = of(List.of(KeyRange.ALL));
   public static final KeySet NONE = of(List.of());
 
@@ -21,6 +24,9 @@ public final class KeySet {
   private final List<NavigableMap<Bytes, Bytes>> sets;
 
   private final boolean isAll;
+
+  /// The same keys in one set; null until a check needs it. Several threads may compute it.
+  private volatile @Nullable KeySet merged;
 
   private KeySet(List<NavigableMap<Bytes, Bytes>> sets) {
     this.sets = sets;
@@ -43,7 +49,10 @@ public final class KeySet {
   private static void append(NavigableMap<Bytes, Bytes> parts, KeyRange range) {
     // Etcd has no empty key, so its ranges of all keys begin with the zero byte.
     Bytes start = range.start().equals(LOWEST) ? Bytes.EMPTY : range.start();
-    Bytes end = endOf(range);
+    append(parts, start, endOf(range));
+  }
+
+  private static void append(NavigableMap<Bytes, Bytes> parts, Bytes start, Bytes end) {
     Map.Entry<Bytes, Bytes> last = parts.lastEntry();
     if (last == null || !(last.getValue().isEmpty() || start.compareTo(last.getValue()) <= 0)) {
       parts.put(start, end);
@@ -80,10 +89,28 @@ public final class KeySet {
 
   public boolean covers(KeyRange range) {
     Bytes end = endAfter(range.start());
+    int steps = 0;
     while (end != null && !range.isSingleKey() && !reaches(end, endOf(range))) {
+      if (++steps > STEPS_MAX) {
+        return merged().covers(range);
+      }
       end = endAfter(end);
     }
     return end != null;
+  }
+
+  private KeySet merged() {
+    KeySet result = merged;
+    if (result == null) {
+      NavigableMap<Bytes, Bytes> parts = new TreeMap<>();
+      sets.stream()
+          .flatMap(set -> set.entrySet().stream())
+          .sorted(Map.Entry.comparingByKey())
+          .forEach(part -> append(parts, part.getKey(), part.getValue()));
+      result = new KeySet(List.of(parts));
+      merged = result;
+    }
+    return result;
   }
 
   /// Takes one step for each part, however many keys there are.
