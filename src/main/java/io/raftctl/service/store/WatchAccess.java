@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// its user may no longer read its keys. The methods throw a [RequestException] if the whole stream
 /// has to end, as after the revocation of an access token.
 final class WatchAccess {
+  /// The decision about a new watch.
+  sealed interface Verdict {}
+
+  record Admitted(Permissions permissions) implements Verdict {}
+
+  record Refused(WatchReply.Reason reason) implements Verdict {}
+
   private final Caller caller;
 
   /// The ids of the watches that were created while Auth was off. Their clients had no login to
   /// send, so the watches go on when it is enabled.
   private final Set<Long> withoutUser = new TreeSet<>();
-
-  /// The permissions with which the last watch was admitted.
-  private Permissions admitted = Permissions.NONE;
 
   /// Permissions that allow all other watches; null if those have to be compared again.
   private @Nullable Permissions sufficient;
@@ -34,30 +38,29 @@ final class WatchAccess {
     this.caller = caller;
   }
 
-  /// The reason for which a new watch is refused; null if it is admitted.
-  WatchReply.@Nullable Reason refusal(KeyRange keys) {
+  Verdict check(KeyRange keys) {
     try {
-      admitted = caller.proof().permissions(Proof.Use.NEW);
-      if (!admitted.readable().covers(keys)) {
+      Permissions now = caller.proof().permissions(Proof.Use.NEW);
+      if (!now.readable().covers(keys)) {
         throw Refusal.PERMISSION_DENIED.exception();
       }
-      return null;
+      return new Admitted(now);
     } catch (RequestException problem) {
       Refusal refusal = ofUser(problem);
       caller.denials().accept(problem);
-      return switch (refusal) {
-        case INVALID_LOGIN -> WatchReply.Reason.INVALID_LOGIN;
-        case USER_EMPTY -> WatchReply.Reason.NO_USER;
-        default -> WatchReply.Reason.DENIED;
-      };
+      return new Refused(
+          switch (refusal) {
+            case INVALID_LOGIN -> WatchReply.Reason.INVALID_LOGIN;
+            case USER_EMPTY -> WatchReply.Reason.NO_USER;
+            default -> WatchReply.Reason.DENIED;
+          });
     }
   }
 
-  /// Notes the id of the watch that was admitted last.
-  void created(long id) {
-    if (admitted.needAuthOff()) {
+  void created(long id, Admitted admitted) {
+    if (admitted.permissions().needAuthOff()) {
       withoutUser.add(id);
-    } else if (!admitted.equals(sufficient)) {
+    } else if (!admitted.permissions().equals(sufficient)) {
       sufficient = null;
     }
   }

@@ -269,16 +269,19 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
     // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
     long now = newest == null ? store.keysOrNone().revision() : newest.join();
-    WatchReply.Reason denial = access.refusal(wanted.keys());
-    wasLoginRefused = denial == WatchReply.Reason.INVALID_LOGIN;
-    if (denial != null) {
-      refuse(denial);
-    } else if (wanted.keys().isEmpty()) {
-      refuse(WatchReply.Reason.EMPTY_RANGE);
-    } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
-      refuse(WatchReply.Reason.DUPLICATE_ID);
-    } else {
-      begin(wanted, now);
+    WatchAccess.Verdict verdict = access.check(wanted.keys());
+    wasLoginRefused = verdict.equals(new WatchAccess.Refused(WatchReply.Reason.INVALID_LOGIN));
+    switch (verdict) {
+      case WatchAccess.Refused(WatchReply.Reason reason) -> refuse(reason);
+      case WatchAccess.Admitted admitted -> {
+        if (wanted.keys().isEmpty()) {
+          refuse(WatchReply.Reason.EMPTY_RANGE);
+        } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
+          refuse(WatchReply.Reason.DUPLICATE_ID);
+        } else {
+          begin(wanted, admitted, now);
+        }
+      }
     }
   }
 
@@ -287,7 +290,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   }
 
   /// @param now the newest revision
-  private void begin(WatchRequest.Create wanted, long now) {
+  private void begin(WatchRequest.Create wanted, WatchAccess.Admitted admitted, long now) {
     long bytes = WATCH_BYTES + wanted.keys().start().length() + wanted.keys().end().length();
     Hold memory = caller.memory().account().tryTake(Share.WATCHES, bytes);
     if (memory == null) {
@@ -299,7 +302,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
         new KeyWatch(id(wanted.id()), wanted.keys(), wanted.options(), from, now, this::due);
     watches.put(watch.id(), watch);
     usedIds.put(watch.id(), memory);
-    access.created(watch.id());
+    access.created(watch.id(), admitted);
     client.send(new WatchReply.Created(watch.id(), now));
     if (from < 0) {
       cancelCompacted(watch);
