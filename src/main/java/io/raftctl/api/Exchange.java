@@ -221,7 +221,7 @@ public final class Exchange {
     if (first instanceof Answered answer
         && (answer.status() == 401 // From the gateway.
             || (answer.status() == 403
-                && new String(answer.body(), UTF_8).contains("\"invalid auth token\"")))) {
+                && new String(answer.body(), UTF_8).contains('"' + Tokens.INVALID_LOGIN + '"')))) {
       stage.set(Stage.UNSENT);
       return Tokens.logInAgain() && !deadline.isOver() ? exchange() : first;
     }

@@ -2,6 +2,7 @@ package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.UserRefusal;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.keyspace.StoreException;
@@ -39,7 +40,7 @@ public enum Refusal {
   PERMISSION_DENIED(
       ErrorCode.DENIED, "permission denied", "use another token (docs/operate/security.md)"),
   USER_EMPTY(ErrorCode.INVALID, "user name is empty"),
-  INVALID_LOGIN(ErrorCode.DENIED, "invalid auth token", "log in again, with the current password"),
+  INVALID_LOGIN(ErrorCode.DENIED, Tokens.INVALID_LOGIN, "log in again, with the current password"),
   WRONG_PASSWORD(ErrorCode.DENIED, "authentication failed, invalid user ID or password", ""),
 
   /// After exactly this answer, clients with a password go on without one.

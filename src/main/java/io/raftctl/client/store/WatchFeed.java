@@ -164,7 +164,7 @@ public final class WatchFeed implements AutoCloseable {
     if (reply.getBoolean("canceled") && Gateway.number(reply, "compact_revision") == 0) {
       String reason = reply.getString("cancel_reason", "the watch was refused");
       Problem refusal = EtcdRefusal.denied(reason);
-      boolean mayRepeat = reason.contains("code = Unauthenticated") && Tokens.logInAgain();
+      boolean mayRepeat = refusal.message().equals(Tokens.INVALID_LOGIN) && Tokens.logInAgain();
       throw new ClusterException(mayRepeat ? refusal.withCode(ErrorCode.UNAVAILABLE) : refusal);
     }
     return reply;

@@ -6,6 +6,7 @@ import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.security.ClientRole;
+import io.raftctl.security.Tokens;
 import io.raftctl.server.connection.MessageView;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.store.WatchOptions;
@@ -86,7 +87,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
     return switch (reason) {
       case DENIED -> "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
       case INVALID_LOGIN ->
-          "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token";
+          "rpc error: code = Unauthenticated desc = etcdserver: " + Tokens.INVALID_LOGIN;
       case NO_USER -> "rpc error: code = InvalidArgument desc = etcdserver: user name is empty";
       case NO_MEMORY ->
           "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch";

@@ -11,6 +11,8 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.security.ClientCredentials;
+import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import java.io.IOException;
@@ -44,6 +46,31 @@ class WatchFeedTest {
         assertThat(problem.hint()).isEqualTo("try again");
         assertThat(feed.nextRevision()).isEqualTo(7);
       }
+    }
+  }
+
+  @Test
+  void feedLogsInAgainOnlyIfItsLoginHasEnded() throws Exception {
+    String cancelled =
+        "{\"result\":{\"canceled\":true,\"cancel_reason\":\"rpc error: code = %s\"}}\n";
+    Reply ended =
+        new Reply.Unfinished(
+            cancelled.formatted("Unauthenticated desc = etcdserver: invalid auth token"));
+    Reply denied =
+        new Reply.Unfinished(
+            cancelled.formatted("PermissionDenied desc = etcdserver: permission denied"));
+    AtomicInteger logins = new AtomicInteger();
+    try (ScriptedNode node = ScriptedNode.leader(_ -> logins.get() == 0 ? ended : denied);
+        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
+      Problem problem =
+          ClientCredentials.separately(
+              () -> {
+                Tokens.useLoginInProcess(() -> null, () -> logins.incrementAndGet() > 0);
+                return catchThrowableOfType(ClusterException.class, feed::take).problem();
+              });
+
+      assertThat(problem.message()).contains("does not allow the request");
+      assertThat(logins).hasValue(1);
     }
   }
 
