@@ -9,6 +9,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.grpc.GrpcProblems;
+import io.raftctl.service.admin.UserService;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.access.KeyGrant;
@@ -236,5 +237,38 @@ class UserAccessTest {
         .hasMessageContaining("has not caught up")
         .extracting(it -> GrpcProblems.encode(it, Entrance.ETCD).getMessage())
         .isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
+  }
+
+  @Test
+  void accessTokenKeepsItsPrefixAndNeedsNoCertificate() {
+    String token = Tokens.create();
+    change(
+        new AccessChange.CreateToken(
+            new AccessToken(Tokens.hash(token), "", List.of("write"), "own/", 0)));
+
+    assertThat(maySubmit(with(token), "put own/a 1")).isTrue();
+    assertThat(maySubmit(with(token), "put app/a 1")).isFalse();
+    assertThat(port(true, false).check(with(token), ClientRole.WRITE).prefix()).isEqualTo("own/");
+  }
+
+  @Test
+  void onlyAClientWithAllRolesManagesUsersWhileAuthIsOff() {
+    change(new UserChange(UserChange.Kind.AUTH_DISABLE, "", ""));
+    AccessControl port = port(true, true);
+    Credentials most = certificate("bob", ClientRole.WRITE, ClientRole.OPERATE);
+    Credentials all = certificate("bob", ClientRole.values());
+
+    UserService.requireRoot(port.admit(all, ClientRole.READ, Entrance.ETCD));
+    assertThatThrownBy(
+            () -> UserService.requireRoot(port.admit(most, ClientRole.READ, Entrance.ETCD)))
+        .hasMessageContaining("needs the role 'break'");
+  }
+
+  @Test
+  void certificateOfANodeMayChangeMembersWithoutAUser() {
+    CertifiedName name = new CertifiedName(List.of("4"), List.of(), List.of(), Set.of(), "4");
+
+    assertThat(port(true, true).check(new Credentials(name, null, true), ClientRole.OPERATE))
+        .isEqualTo(Permissions.NODE);
   }
 }

@@ -15,6 +15,7 @@ class PasswordChecksTest {
   void wrongPasswordsDelayTheNextCheck() {
     PasswordChecks checks = new PasswordChecks();
     String hash = checks.hash("right").join();
+    assertThat(hash).as("bcrypt with cost 10").startsWith("$2a$10$");
     assertThat(checks.matches(hash, "right").join()).isTrue();
 
     long start = System.nanoTime();

@@ -71,4 +71,27 @@ class UserTableTest {
           .isEqualTo(change);
     }
   }
+
+  @Test
+  void tableHasAtMostTenThousandUsersAndRolesAndAUserAHundredRoles() {
+    AccessTable full = AccessTable.EMPTY;
+    for (int i = 0; i < 10_000; i++) {
+      full =
+          TestUsers.with(
+              full,
+              new UserChange(Kind.USER_ADD, "u" + i, ""),
+              new UserChange(Kind.ROLE_ADD, "r" + i, ""));
+    }
+    for (int i = 0; i < 100; i++) {
+      full = TestUsers.with(full, new UserChange(Kind.USER_GRANT_ROLE, "u0", "r" + i));
+    }
+
+    for (UserChange change :
+        List.of(
+            new UserChange(Kind.USER_ADD, "more", ""),
+            new UserChange(Kind.ROLE_ADD, "more", ""),
+            new UserChange(Kind.USER_GRANT_ROLE, "u0", "r100"))) {
+      assertThat(full.apply(99_999, change).reply()).isEqualTo(Reply.no("TOO_MANY"));
+    }
+  }
 }
