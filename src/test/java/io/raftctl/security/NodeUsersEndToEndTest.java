@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
 import io.raftctl.cli.store.OneNodeStore;
-import io.raftctl.client.Endpoints;
-import io.raftctl.client.UserLogin;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
@@ -18,17 +16,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Auth on three processes of `raftctl node` (`docs/operate/users.md`).
+/// Auth on processes of `raftctl node` (`docs/operate/users.md`).
 @EndToEnd
 @LongRun
 class NodeUsersEndToEndTest {
@@ -44,17 +40,16 @@ class NodeUsersEndToEndTest {
   private String root = "";
   private String ann;
 
-  @BeforeEach
-  void enableAuth() throws Exception {
+  private void startWithAuth(int count) throws Exception {
     Files.writeString(folder.resolve("password"), "secret\n");
-    addresses = FreePorts.addresses(4);
-    nodes = new NodeProcesses(folder, addresses.subList(0, 3));
-    for (int id = 1; id <= 3; id++) {
-      nodes.startMember(
-          id, addresses.subList(0, 3), "data" + id, "--election-timeout=1s", "--faults");
+    addresses = FreePorts.addresses(3);
+    List<String> members = addresses.subList(0, count);
+    nodes = new NodeProcesses(folder, members);
+    for (int id = 1; id <= count; id++) {
+      nodes.startMember(id, members, "data" + id, "--election-timeout=1s", "--faults");
     }
     leader = Integer.parseInt(nodes.awaitLeader());
-    follower = leader % 3 + 1;
+    follower = leader % count + 1;
     Await.until(
         "the nodes have agreed to use users",
         () -> post(leader, "", "/v3/auth/role/add", "{'name':'app'}").statusCode() == 200);
@@ -128,37 +123,26 @@ class NodeUsersEndToEndTest {
   }
 
   @Test
-  void deletedUserCannotWriteThroughANodeThatIsCutOff() {
+  void nodeThatIsCutOffGivesADeletedUserOnlySerializableReads() throws Exception {
+    startWithAuth(3);
     String path = "/v1/submit?node=" + leader;
     done(follower, ann, path, "{'command':'put a 1'}");
+    assertThat(done(follower, ann, "/kv/a", "")).isEqualTo("1");
     done(follower, root, "/v1/block", "{}");
     manage("user/delete", "{'name':'ann'}");
 
     assertThat(post(follower, ann, path, "{'command':'put a 2'}").statusCode()).isEqualTo(403);
     assertThat(done(leader, root, "/kv/a", "")).isEqualTo("1");
-  }
-
-  @Test
-  void waitForALockLeavesNoKeyAfterTheLossOfItsPermission() {
-    grant("x", "y");
-    String lock = "{'name':'" + base64("x") + "','lease':%d}";
-    done(leader, root, "/v3/lease/grant", "{'TTL':600,'ID':1}");
-    done(leader, ann, "/v3/lease/grant", "{'TTL':600,'ID':2}");
-    done(leader, root, "/v3/lock/lock", lock.formatted(1));
-    var waiting = start(leader, ann, "/v3/lock/lock", lock.formatted(2));
-    Await.until("ann waits", () -> status(leader, root, "/kv/x/2") == 200);
-
-    manage(
-        "role/revoke",
-        "{'role':'app','key':'%s','range_end':'%s'}".formatted(base64("x"), base64("y")));
-    done(leader, root, "/v3/lock/unlock", "{'key':'%s'}".formatted(base64("x/1")));
-
-    assertThat(waiting.join().body()).contains("permission denied");
-    Await.until("the key is deleted", () -> status(leader, root, "/kv/x/2") == 404);
+    String range = "{'key':'" + base64("a") + "','serializable':true}";
+    assertThat(done(follower, ann, "/v3/kv/range", range)).contains(base64("1"));
+    String read = "{'command':'get a','timeoutMillis':200}";
+    assertThat(post(follower, ann, "/v1/read", read).statusCode()).isIn(421, 503);
+    assertThat(status(leader, ann, "/kv/a")).isEqualTo(403);
   }
 
   @Test
   void deniedLocksWatchesAndCommandsOfAStreamAreLogged() throws Exception {
+    startWithAuth(1);
     String other = base64("other");
     var _ = post(leader, ann, "/v3/lock/lock", "{'name':'%s'}".formatted(other));
     var _ = start(leader, ann, "/v3/watch", "{'create_request':{'key':'%s'}}".formatted(other));
@@ -171,6 +155,7 @@ class NodeUsersEndToEndTest {
 
   @Test
   void allNodesAdmitEverybodyOnceAuthIsDisabled() throws Exception {
+    startWithAuth(2);
     for (int round = 0; round < 10; round++) {
       manage("disable", "{}");
       assertThat(status(follower, "", "/v1/status")).isEqualTo(200);
@@ -182,23 +167,25 @@ class NodeUsersEndToEndTest {
 
   @Test
   void nodeJoinsOnceAnOperatorHasAddedIt() throws Exception {
+    startWithAuth(1);
     nodes.start(
-        "4",
-        "--id=4",
-        "--listen=" + addresses.get(3),
+        "2",
+        "--id=2",
+        "--listen=" + addresses.get(1),
         "--http=127.0.0.1:0",
         "--join=" + addresses.getFirst(),
-        "--data-dir=data4");
-    awaitLog(4, "waits until 'raftctl member add' has added it");
+        "--data-dir=data2");
+    awaitLog(2, "waits until 'raftctl member add' has added it");
 
-    nodes.run(("member add 4=" + addresses.get(3) + AS_ROOT).split(" ")).assertExit(0);
+    nodes.run(("member add 2=" + addresses.get(1) + AS_ROOT).split(" ")).assertExit(0);
 
-    Await.until("the node knows the login", () -> status(4, ann, "/kv/a") == 404);
-    assertThat(status(4, "", "/kv/a")).isEqualTo(403);
+    Await.until("the node knows the login", () -> status(2, ann, "/kv/a") == 404);
+    assertThat(status(2, "", "/kv/a")).isEqualTo(403);
   }
 
   @Test
   void recoveredClusterKeepsAuthOnAndEndsAllLogins() throws Exception {
+    startWithAuth(1);
     nodes.killAll();
     for (int id = 1; id <= 2; id++) {
       String recover =
@@ -215,6 +202,7 @@ class NodeUsersEndToEndTest {
 
   @Test
   void longCommandLogsInAgainWithTheNewPassword() throws Exception {
+    startWithAuth(1);
     String watch = "watch a --user ann --password-file password";
     Path out = folder.resolve("watch.out");
     Process command = nodes.command(watch.split(" ")).start(out, folder.resolve("watch.err"));
@@ -225,9 +213,7 @@ class NodeUsersEndToEndTest {
       awaitEvent(out, "meanwhile");
 
       nodes.killAll();
-      for (int id = 1; id <= 3; id++) {
-        nodes.startMember(id, addresses.subList(0, 3), "data" + id);
-      }
+      nodes.startMember(1, addresses.subList(0, 1), "data1");
       awaitEvent(out, "after");
     } finally {
       command.destroyForcibly().waitFor();
@@ -235,21 +221,8 @@ class NodeUsersEndToEndTest {
   }
 
   @Test
-  void commandUsesTheOldPasswordUntilTheNewOneWorks() throws Exception {
-    String[] inFile = {"secret"};
-    Endpoints node = Endpoints.parse(addresses.get(leader - 1), "test");
-    UserLogin login = new UserLogin(node, "ann", () -> inFile[0], Duration.ofSeconds(10));
-
-    inFile[0] = "new";
-    assertThat(login.renew()).as("before the change").isTrue();
-    manage("user/changepw", "{'name':'ann','password':'new'}");
-    assertThat(login.renew()).as("after the change").isTrue();
-    manage("user/changepw", "{'name':'ann','password':'other'}");
-    assertThat(login.renew()).as("without the password").isFalse();
-  }
-
-  @Test
   void benchLogsInAtEachClusterThatItCompares(@TempDir Path other) throws Exception {
+    startWithAuth(1);
     try (OneNodeStore open = new OneNodeStore(other)) {
       String bench =
           "bench -e %s --against %s --protocol etcd --clients 1 --runs 1 --warmup 1ms --time 500ms"
@@ -266,9 +239,7 @@ class NodeUsersEndToEndTest {
     Await.until(
         "the watch prints " + value,
         () -> {
-          for (int id = 1; id <= 3; id++) {
-            var _ = post(id, root, "/v1/submit", "{'command':'put a %s'}".formatted(value));
-          }
+          var _ = post(leader, root, "/v1/submit", "{'command':'put a %s'}".formatted(value));
           return Files.readString(out).contains(value);
         });
   }

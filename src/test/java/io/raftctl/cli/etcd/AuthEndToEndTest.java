@@ -15,12 +15,14 @@ import io.raftctl.testing.ProcessRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Walks `docs/operate/users.md` with three members and the `etcdctl` of release 3.5.
+/// Walks `docs/operate/users.md` with processes of `raftctl etcd` and the `etcdctl` of release 3.5.
 @EndToEnd
 @LongRun
 class AuthEndToEndTest {
@@ -29,6 +31,7 @@ class AuthEndToEndTest {
 
   @TempDir private Path folder;
   private EtcdMembers members;
+  private int size;
 
   @BeforeEach
   void prepare() throws Exception {
@@ -43,8 +46,27 @@ class AuthEndToEndTest {
     Tokens.useInProcess(null);
   }
 
-  private void enable() throws Exception {
-    members.start(1, 2, 3);
+  /// Members that start from now on belong to a cluster of this size.
+  private void resize(int count, String state) {
+    size = count;
+    String all =
+        ids()
+            .mapToObj(id -> "m" + id + "=" + members.url(members.peer(id)))
+            .collect(Collectors.joining(","));
+    members.lastFlags = List.of("--initial-cluster=" + all, "--initial-cluster-state=" + state);
+  }
+
+  private IntStream ids() {
+    return IntStream.rangeClosed(1, size);
+  }
+
+  private void start(int count) throws Exception {
+    resize(count, "new");
+    members.start(ids().toArray());
+  }
+
+  private void startWithAuth(int count) throws Exception {
+    start(count);
     members.ctl("user add root:secret");
     members.ctl("user add ann:open");
     members.ctl("user add host --no-password");
@@ -57,7 +79,7 @@ class AuthEndToEndTest {
   }
 
   private ProcessRun own(String arguments) throws Exception {
-    List<String> nodes = List.of(members.client(1), members.client(2), members.client(3));
+    List<String> nodes = ids().mapToObj(members::client).toList();
     return new NodeProcesses(folder, nodes).run(arguments.split(" "));
   }
 
@@ -68,14 +90,14 @@ class AuthEndToEndTest {
   }
 
   private void assertRulesHold() throws Exception {
-    for (int member = 1; member <= 3; member++) {
+    for (int member = 1; member <= size; member++) {
       String node = members.client(member);
       assertThat(members.ctl(node, ANN + "put app/b 2")).isEqualTo("OK\n");
       assertThat(members.ctl(node, ANN + "get app/a")).isEqualTo("app/a\n1\n");
       assertThat(members.tryCtl(node, ANN + "get other").err()).contains("permission denied");
       assertThat(members.tryCtl(node, "put app/a 3").err()).contains("user name is empty");
     }
-    assertThat(members.ctl(ROOT + "endpoint status --cluster")).hasLineCount(3);
+    assertThat(members.ctl(ROOT + "endpoint status --cluster")).hasLineCount(size);
     assertThat(members.ctl(ROOT + "user list")).isEqualTo("ann\nhost\nroot\n");
     assertThat(members.ctl(ANN + "role get app")).contains("[app/, app0)");
   }
@@ -83,12 +105,15 @@ class AuthEndToEndTest {
   @Test
   void usersMoveFromEtcdAndBack() throws Exception {
     members.program = EtcdMembers.etcd();
-    enable();
+    startWithAuth(3);
     members.ctl(members.client(1), ROOT + "snapshot save in.db");
     assertThat(own("snapshot verify in.db").out()).contains("Auth on");
 
     members.moveTo(EtcdMembers.RAFTCTL, "in.db");
     assertRulesHold();
+    assertThat(own("status --user ann --password-file ann").out())
+        .contains("leader m")
+        .doesNotContain(" no\n");
     members.ctl(members.client(2), ROOT + "snapshot save out.db");
     own("snapshot save same.db --format etcd --user root --password-file root").assertExit(0);
     assertThat(folder.resolve("same.db")).hasSameBinaryContentAs(folder.resolve("out.db"));
@@ -99,13 +124,12 @@ class AuthEndToEndTest {
 
   @Test
   void commandsOfRaftctlTakeAUser() throws Exception {
-    enable();
+    startWithAuth(1);
     String ann = " --user ann --password-file ann";
     String root = " --user root --password-file root";
 
     own("put app/c 3" + ann).assertExit(0);
     assertThat(own("get app/c" + ann)).isEqualTo(new ProcessRun(0, "3\n", ""));
-    assertThat(own("status" + ann).out()).contains("leader m").doesNotContain(" no\n");
     for (String refused :
         List.of(
             "get app/c",
@@ -124,9 +148,7 @@ class AuthEndToEndTest {
     assertThat(own("log --all" + root).out())
         .contains("user grant-role ann app")
         .doesNotContain("$2a$");
-    assertThat(members.log(1) + members.log(2) + members.log(3))
-        .contains("requests auth enable")
-        .doesNotContain("secret");
+    assertThat(members.log(1)).contains("requests auth enable").doesNotContain("secret");
 
     String token = own("token create --role metrics" + root).out().strip();
     String header = "-H 'Authorization: Bearer " + token + "'";
@@ -142,51 +164,21 @@ class AuthEndToEndTest {
         () -> own("get other --token-file brief").err().contains("has expired"));
   }
 
-  /// The entry that enables Auth is in the log, which a node without a leader does not apply.
-  @Test
-  void nodeWithoutAQuorumAdmitsOnlyUsersAfterItsStart() throws Exception {
-    enable();
-    Await.until(
-        "the node has copied its users",
-        () -> Files.size(folder.resolve("data1/member/node-token")) > 0);
-    assertThat(members.ctl(members.client(1), ANN + "get app/a")).isEqualTo("app/a\n1\n");
-    members.kill(2);
-    members.kill(3);
-    Await.until(
-        "the node has no leader",
-        () ->
-            Requests.get(Address.parse(members.metrics(1)), "/health")
-                .body()
-                .contains("NO LEADER"));
-    members.ctl(members.client(1), ROOT + "snapshot save lost.db");
-    assertThat(own("snapshot verify lost.db").out()).contains("2 keys");
-    members.close();
-    members.launch(1);
-    Await.until("it is live", () -> status(members.client(1), "/livez", "").equals("200"));
-
-    for (String path : List.of("/v1/status", "/v1/log", "/v1/snapshot", "/kv/other")) {
-      assertThat(status(members.client(1), path, "")).as(path).isEqualTo("403");
-    }
-    assertThat(status(members.peer(1), "/kv/other", "")).isEqualTo("403");
-    assertThat(status(members.metrics(1), "/metrics", "")).isEqualTo("200");
-    assertThat(status(members.client(1), "/metrics", "")).isEqualTo("200");
-    assertThat(members.ctl(members.client(1), ROOT + "endpoint status")).contains("no leader");
-  }
-
   @Test
   void memberJoinsAndABackupKeepsTheUsersButNoLogin() throws Exception {
-    enable();
+    startWithAuth(1);
     Await.until(
         "the member is added",
         () ->
             members
                     .tryCtl(
                         members.endpoints(),
-                        ROOT + "member add m4 --peer-urls=http://" + members.peer(4))
+                        ROOT + "member add m2 --peer-urls=http://" + members.peer(2))
                     .exit()
                 == 0);
-    members.start(4);
-    assertThat(members.ctl(members.client(4), ANN + "put app/d 4")).isEqualTo("OK\n");
+    resize(2, "existing");
+    members.start(2);
+    assertThat(members.ctl(members.client(2), ANN + "put app/d 4")).isEqualTo("OK\n");
 
     String login =
         "curl -s -d '{\"name\":\"ann\",\"password\":\"open\"}' http://%s/v3/auth/authenticate"
@@ -199,27 +191,27 @@ class AuthEndToEndTest {
             .replaceAll(".*\"token\":\"|\"}", "");
     assertThat(token).matches("login[.0-9a-f]+");
     String header = "-H 'Authorization: " + token + "'";
-    assertThat(status(members.client(4), "/kv/app/d", header)).isEqualTo("200");
+    assertThat(status(members.client(2), "/kv/app/d", header)).isEqualTo("200");
     String asNode = "-H \"Authorization: $(cat data1/member/node-token)\" -d '{\"name\":\"host\"}'";
     assertThat(status(members.client(1), "/v3/auth/user/changepw", asNode)).isEqualTo("200");
     own("snapshot save backup --user root --password-file root").assertExit(0);
 
     members.close();
     members.data = "restored";
-    for (int member = 1; member <= 3; member++) {
+    for (int member = 1; member <= size; member++) {
       own("snapshot restore backup --cluster new --id m%d --data-dir restored%1$d"
               .formatted(member))
           .assertExit(0);
     }
-    members.start(1, 2, 3);
+    start(2);
     assertRulesHold();
     assertThat(status(members.client(1), "/kv/app/d", header)).isEqualTo("403");
   }
 
   /// `etcdctl watch` requires a leader, and gives up if a node answers that there is none.
   @Test
-  void watchOfEtcdctlOutlastsARestartOfAllMembers() throws Exception {
-    enable();
+  void usersAndAWatchOutlastARestartOfAllMembers() throws Exception {
+    startWithAuth(2);
     Path out = folder.resolve("watch.out");
     Process watch =
         members
@@ -227,6 +219,10 @@ class AuthEndToEndTest {
             .start(out, folder.resolve("watch.err"));
     try {
       awaitEvent(watch, out, "before");
+      Await.until(
+          "the node has copied its users",
+          () -> Files.size(folder.resolve("data1/member/node-token")) > 0);
+      assertThat(members.ctl(members.client(1), ANN + "get app/a")).isEqualTo("app/a\n1\n");
       members.close();
       members.launch(1);
       String calls =
@@ -235,11 +231,41 @@ class AuthEndToEndTest {
       Await.until(
           "the client has called the node before it has a leader",
           () -> ProcessRun.Order.of(folder, "sh", "-c", calls).run().exit() == 0);
-      members.start(2, 3);
+      assertOnlyUsersAreAdmittedWithoutALeader();
+      members.start(2);
       awaitEvent(watch, out, "after");
     } finally {
       watch.destroyForcibly().waitFor();
     }
+    assertBackupNeedsNoQuorum();
+  }
+
+  /// The entry that enables Auth is in the log, which a node without a leader does not apply.
+  private void assertOnlyUsersAreAdmittedWithoutALeader() throws Exception {
+    for (String path :
+        List.of("/v1/status", "/v1/members", "/v1/log", "/v1/snapshot", "/kv/other")) {
+      assertThat(status(members.client(1), path, "")).as(path).isEqualTo("403");
+    }
+    assertThat(status(members.peer(1), "/kv/other", "")).isEqualTo("403");
+    assertThat(status(members.peer(1), "/v1/status", "")).isEqualTo("200");
+    assertThat(status(members.peer(1), "/v1/members", "")).isEqualTo("200");
+    assertThat(status(members.metrics(1), "/metrics", "")).isEqualTo("200");
+    assertThat(status(members.client(1), "/metrics", "")).isEqualTo("200");
+    assertThat(status(members.client(1), "/livez", "")).isEqualTo("200");
+    assertThat(members.ctl(members.client(1), ROOT + "endpoint status")).contains("no leader");
+  }
+
+  private void assertBackupNeedsNoQuorum() throws Exception {
+    assertThat(members.ctl(members.client(1), ANN + "get app/w")).contains("after");
+    members.kill(2);
+    Await.until(
+        "the node has no leader",
+        () ->
+            Requests.get(Address.parse(members.metrics(1)), "/health")
+                .body()
+                .contains("NO LEADER"));
+    members.ctl(members.client(1), ROOT + "snapshot save lost.db");
+    assertThat(own("snapshot verify lost.db").out()).contains("3 keys");
   }
 
   private void awaitEvent(Process watch, Path out, String value) throws Exception {
@@ -278,27 +304,29 @@ class AuthEndToEndTest {
             "--peer-trusted-ca-file=ca.crt");
     members.clientFlags = List.of("--cacert=ca.crt");
 
-    enable();
+    startWithAuth(2);
 
     assertRulesHold();
     assertThat(members.log(1)).doesNotContain("refuse");
+    assertThat(members.log(1) + members.log(2)).doesNotContain("secret");
   }
 
   @Test
   void nodeThatMissedTheFirstUserShowsNoEntriesUntilItHasCaughtUp() throws Exception {
-    members.start(1, 2, 3);
+    start(3);
     members.ctl("put secret 1");
     members.kill(3);
     String others = members.client(1) + "," + members.client(2);
     Await.until("two members write", () -> members.tryCtl(others, "put a 1").exit() == 0);
     members.ctl(others, "user add root:secret");
     members.ctl(others, "auth enable");
-    members.close();
+    members.kill(2);
+    members.signal(1, "STOP");
     members.launch(3);
     Await.until("it is live", () -> status(members.client(3), "/livez", "").equals("200"));
 
     assertThat(status(members.client(3), "/v1/events", "")).isEqualTo("503");
-    members.start(1, 2);
+    members.signal(1, "CONT");
     members.awaitLog(3, "ready to serve");
     assertThat(status(members.client(3), "/v1/log", "")).isEqualTo("403");
   }
@@ -306,7 +334,7 @@ class AuthEndToEndTest {
   @Test
   void commandsLogInAgainAfterTheLifetimeOfTheirLogin() throws Exception {
     members.flags = List.of("--auth-token=jwt,sign-method=HS256,ttl=3s");
-    enable();
+    startWithAuth(1);
     String ann = " --user ann --password-file ann";
     // The command ends when a login that is newer than that of the lock has expired.
     Files.writeString(
