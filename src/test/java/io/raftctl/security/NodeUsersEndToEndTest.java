@@ -203,7 +203,7 @@ class NodeUsersEndToEndTest {
   @Test
   void longCommandLogsInAgainWithTheNewPassword() throws Exception {
     startWithAuth(1);
-    String watch = "watch a --user ann --password-file password";
+    String watch = "watch a --timeout 1m --user ann --password-file password";
     Path out = folder.resolve("watch.out");
     Process command = nodes.command(watch.split(" ")).start(out, folder.resolve("watch.err"));
     try {

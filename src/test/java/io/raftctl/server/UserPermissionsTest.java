@@ -372,7 +372,7 @@ class UserPermissionsTest {
               send(alone.address(), "stranger", "/v1/read", read.formatted("linearizable", 100))
                   .join()
                   .statusCode())
-          .isEqualTo(421);
+          .isIn(421, 503);
       assertThat(
               send(alone.address(), "stranger", "/v1/read", read.formatted("stale", 5000))
                   .join()

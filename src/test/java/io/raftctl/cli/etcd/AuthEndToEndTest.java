@@ -26,8 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 @EndToEnd
 @LongRun
 class AuthEndToEndTest {
-  private static final String ROOT = "--user root:secret ";
-  private static final String ANN = "--user ann:open ";
+  // The dial timeout limits the login, which is slow at a node that has just started.
+  private static final String ROOT = "--dial-timeout 30s --user root:secret ";
+  private static final String ANN = "--dial-timeout 30s --user ann:open ";
 
   @TempDir private Path folder;
   private EtcdMembers members;
