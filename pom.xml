@@ -39,10 +39,10 @@
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
     <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
-    <!-- Only Javas for Linux know the option for huge pages. -->
-    <jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</jvm.pages>
+    <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
+    <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
     <!-- The locale is the one that the program sets at its start. -->
-    <jvm.tests>${jvm.pages} -Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
+    <jvm.tests>"${jvm.options}" -Xshare:auto --enable-native-access=ALL-UNNAMED -Duser.language=en -Duser.country=US -Draftctl.basedir="${project.basedir}" -Draftctl.depth=${raftctl.depth}</jvm.tests>
     <!-- Most tests end before C2 would save time. The JDK reads http.keepAlive at the first connection of a
          process, which may be one of a test. The number of the process decides on its ports. -->
     <jvm.short-tests>${jvm.tests} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dhttp.keepAlive=false -Draftctl.fork=${surefire.forkNumber}</jvm.short-tests>
@@ -373,6 +373,7 @@
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-Xms1g</arg>
             <arg>-J-Xmn500m</arg>
+            <arg>-J${jvm.options}</arg>
           </compilerArgs>
         </configuration>
         <executions>
@@ -393,6 +394,7 @@
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms1g</arg>
                 <arg>-J-Xmn500m</arg>
+                <arg>-J${jvm.options}</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
               <showWarnings>false</showWarnings>
@@ -748,6 +750,7 @@
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms1g</arg>
                 <arg>-J-Xmn500m</arg>
+                <arg>-J${jvm.options}</arg>
                 <!-- No warnings about class files of libraries that name missing annotations. -->
                 <arg>-Xlint:all,-classfile</arg>
                 <arg>${lint.verdict}</arg>
@@ -843,6 +846,7 @@
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+                    <argument>${jvm.options}</argument>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseParallelGC</argument>
                     <argument>-cp</argument>

@@ -215,6 +215,7 @@ class NodeEndToEndTest {
             .with("RAFTCTL_DATA_DIR", "seven")
             .with("RAFTCTL_CLUSTER", "blue")
             .with("RAFTCTL_ELECTION_TIMEOUT", "200ms")
+            .with("RAFTCTL_HEARTBEAT", "")
             .with("RAFTCTL_HEARTBEAT", "20ms")
             .with("RAFTCTL_FAULTS", "yes")
             .with("RAFTCTL_READY_FILE", "node.ready");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes and their clients with certificates and tokens.
+/// Nodes and their clients with certificates and tokens.
 ///
 /// [io.raftctl.security.RefusalsEndToEndTest] tries wrong certificates.
 @Timeout(300)
@@ -39,6 +39,7 @@ class TlsEndToEndTest {
   @TempDir private Path folder;
   private List<String> addresses;
   private final Map<String, Process> running = new TreeMap<>();
+  private int founders = 3;
   private NodeProcesses nodes;
   private CertificateAuthority authority;
 
@@ -75,7 +76,7 @@ class TlsEndToEndTest {
             List.of(
                 "--id=" + id,
                 "--http=" + addresses.get(2 + Integer.parseInt(id)),
-                "--peers=" + NodeProcesses.peers(addresses.subList(0, 3))));
+                "--peers=" + NodeProcesses.peers(addresses.subList(0, founders))));
     options.addAll(List.of(more));
     running.put(id, nodes.start("n" + id, options.toArray(String[]::new)));
   }
@@ -102,9 +103,9 @@ class TlsEndToEndTest {
   @LongRun
   void certificatesAndPasswordsAreUsersOnceAuthIsOn() throws Exception {
     authority.issue("root", CertifiedName.ofClient("root", Set.of()), DAY);
-    for (String id : List.of("1", "2", "3")) {
-      start(id, with(files(id)));
-    }
+    founders = 2;
+    start("1", with(files("1")));
+    start("2", with(files("2")));
     String ctl = "--cacert=certs/ca.crt --cert=certs/%1$s.crt --key=certs/%1$s.key ";
     Await.until("there is a leader", () -> run(files("ann"), "put", "other", "1").exit() == 0);
     assertThat(etcdctl(0, ctl.formatted("ann") + "role add app").err())
@@ -120,6 +121,16 @@ class TlsEndToEndTest {
       etcdctl(0, ctl.formatted("root") + change).assertExit(0);
     }
 
+    // With its certificate, a node joins without `member add`.
+    nodes.start(
+        "n3",
+        with(
+            files("3"),
+            "--id=3",
+            "--listen=" + addresses.get(2),
+            "--http=" + addresses.get(5),
+            "--join=" + addresses.getFirst()));
+    Await.until("node 3 serves", () -> etcdctl(2, ctl.formatted("ann") + "get app/a").exit() == 0);
     for (int node = 0; node < 3; node++) {
       etcdctl(node, ctl.formatted("ann") + "put app/a 1").assertExit(0);
       assertThat(etcdctl(node, ctl.formatted("ann") + "get other").err())
@@ -151,9 +162,9 @@ class TlsEndToEndTest {
         "oscar",
         CertifiedName.ofClient("oscar", Set.of(ClientRole.OPERATE, ClientRole.WRITE)),
         DAY);
-    for (String id : List.of("1", "2", "3")) {
-      start(id, with(files(id)));
-    }
+    founders = 2;
+    start("1", with(files("1")));
+    start("2", with(files("2")));
     Await.until("there is a leader", () -> run(files("ann"), "status").exit() == 0);
     ProcessRun created =
         run(files("oscar"), "token", "create", "--role=write", "--prefix=app/", "--name=web");
@@ -175,14 +186,14 @@ class TlsEndToEndTest {
     assertThat(stream.out()).isEqualTo("OK\n");
     stream.assertExit(5);
 
-    for (String id : List.of("1", "2", "3")) {
+    for (String id : List.of("1", "2")) {
       restart(id, with(files(id)));
     }
     Await.until("the token is still valid", () -> run(web, "get", "app/a").exit() == 0);
     assertThat(run(files("oscar"), "keys").out()).isEqualTo("app/a\napp/c\n");
     String id = run(files("oscar"), "token", "ls").out().lines().toList().getLast().split(" ")[0];
     run(files("oscar"), "token", "revoke", id).assertExit(0);
-    for (String address : addresses.subList(0, 3)) {
+    for (String address : addresses.subList(0, founders)) {
       run(web, "get", "app/a", "--endpoints=" + address).assertExit(5);
     }
   }
@@ -191,7 +202,6 @@ class TlsEndToEndTest {
   @LongRun
   void nodeIsWhoItsCertificateNames() throws Exception {
     start("1", with(files("1")));
-    start("2", with(files("2")));
     start("3", with(files("2"))); // The certificate of another node.
     Await.until(
         "node 3 is refused",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
@@ -42,6 +43,7 @@ class CloneEndToEndTest {
             .with("HOME", home.toString())
             .with("MAVEN_OPTS", "-Duser.home=" + home + " -Dmaven.repo.local=" + libraries)
             .with("RAFTCTL_AOT", "off")
+            .with("RAFTCTL_NODE_JAVA_OPTS", Launcher.LOCAL_NODES)
             .with("XDG_STATE_HOME", "")
             .run(BUILD_MAX);
     assertThat(run.exit()).as("%s%n%s%n%s", script, run.out(), run.err()).isZero();

@@ -36,7 +36,7 @@ class PackagesEndToEndTest {
 
   private static final String SESSION =
       CACHE_REQUIRED
-          + "raftctl local-cluster --tls --ephemeral <<'END'\n"
+          + "raftctl local-cluster -n 2 --tls --ephemeral <<'END'\n"
           + "put greeting hello\n"
           + "get greeting\n"
           + "END\n";

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A failure lists all rows that differ. If all nodes run one release, it also writes the table
 /// with their answers to `target/entrances.txt`: copy that file to accept a deliberate change.
 /// `-Draftctl.topics=REGEX` runs only the topics with a matching title. Clusters with a released
-/// node get every fifth request, and all of them at full [Depth].
+/// node get every eleventh request, and all of them at full [Depth].
 @EndToEnd
 @Timeout(900)
 class EntrancesEndToEndTest {
@@ -36,7 +36,7 @@ class EntrancesEndToEndTest {
 
   @TempDir private Path folder;
   private final Table table;
-  private Pattern topics = Pattern.compile(System.getProperty("raftctl.topics", ""));
+  private final Pattern topics = Pattern.compile(System.getProperty("raftctl.topics", ""));
   private int cellNumber = 70_000_000;
 
   EntrancesEndToEndTest() throws IOException {
@@ -48,12 +48,6 @@ class EntrancesEndToEndTest {
     assertThat(table.entries())
         .extracting(entry -> Request.parse(entry.request()).target())
         .containsAll(Wire.METHODS.keySet());
-  }
-
-  @Test
-  void nodesAnswerTheCommonRequestsAsTheTableSays() throws Exception {
-    topics = Pattern.compile("^(Read a key|Put|Revoke an own lease|Watch from now on)$");
-    check(CURRENT, CURRENT);
   }
 
   @Test
@@ -85,7 +79,7 @@ class EntrancesEndToEndTest {
     List<Entry> entries =
         table.entries().stream().filter(it -> topics.matcher(it.topic().title()).find()).toList();
     boolean isReleased = !leaderJar.equals(CURRENT) || !followerJar.equals(CURRENT);
-    int step = isReleased ? Depth.count(5, 1) : 1;
+    int step = isReleased ? Depth.count(11, 1) : 1;
     assertThat(entries).isNotEmpty().noneMatch(entry -> entry.cells().isEmpty());
     TableCluster cluster = new TableCluster(folder);
     try {

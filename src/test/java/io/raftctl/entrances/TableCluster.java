@@ -8,6 +8,7 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -29,6 +30,10 @@ final class TableCluster {
     processes = new NodeProcesses(folder, addresses);
     processes.run("cert", "init").assertExit(0);
     processes.run("cert", "issue", "1", "2", "3", "--host", "127.0.0.1").assertExit(0);
+    // Without the optimizing compiler, ChaCha20 is three times as fast as AES.
+    Files.writeString(
+        folder.resolve("security"),
+        "jdk.tls.disabledAlgorithms=TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384\n");
     withCertificate = new Wire(folder.resolve("certs"), "3");
     withoutCertificate = new Wire(folder.resolve("certs"), "");
   }
@@ -62,28 +67,31 @@ final class TableCluster {
     processes.start(
         String.valueOf(node),
         ProcessRun.Order.of(
-            folder,
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx512m",
-            jar.endsWith(System.getProperty("raftctl.jar"))
-                ? "-XX:AOTCache=" + Launcher.nodeCache()
-                : "-Xshare:auto",
-            "-jar",
-            jar.toString(),
-            "node",
-            "--id=" + node,
-            "--listen=" + address(node),
-            "--http=" + operatorAddresses.get(node - 1),
-            "--peers=" + NodeProcesses.peers(addresses),
-            "--data-dir=data" + node,
-            "--ready-file=" + node + ".ready",
-            "--election-timeout=3s", // The leader must stay, also on a busy machine.
-            "--faults",
-            "--tls-ca=certs/ca.crt",
-            "--tls-cert=certs/" + node + ".crt",
-            "--tls-key=certs/" + node + ".key"));
+                folder,
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Xmx512m",
+                "-Djava.security.properties=security",
+                jar.endsWith(System.getProperty("raftctl.jar"))
+                    ? "-XX:AOTCache=" + Launcher.nodeCache()
+                    : "-Xshare:auto",
+                "-jar",
+                jar.toString(),
+                "node",
+                "--id=" + node,
+                "--listen=" + address(node),
+                "--http=" + operatorAddresses.get(node - 1),
+                "--peers=" + NodeProcesses.peers(addresses),
+                "--data-dir=data" + node,
+                "--ready-file=" + node + ".ready",
+                "--election-timeout=3s", // The leader must stay, also on a busy machine.
+                "--heartbeat=" + Launcher.HEARTBEAT,
+                "--faults",
+                "--tls-ca=certs/ca.crt",
+                "--tls-cert=certs/" + node + ".crt",
+                "--tls-key=certs/" + node + ".key")
+            .with("JDK_JAVA_OPTIONS", Launcher.SHORT_LIVED));
   }
 
   private boolean succeeds(int node, String request) {

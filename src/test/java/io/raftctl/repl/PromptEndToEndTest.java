@@ -6,10 +6,12 @@ import io.raftctl.cluster.ClusterDescription;
 import io.raftctl.cluster.NodeDescription;
 import io.raftctl.testing.Browser;
 import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.Etcd;
 import io.raftctl.testing.LongRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -162,9 +164,7 @@ class PromptEndToEndTest {
         Browser browser = Browser.start()) {
       person.expect("live page: http://");
       person.expect(PROMPT_END);
-      Matcher address = Pattern.compile("live page: (\\S+)").matcher(person.screen());
-      assertThat(address.find()).isTrue();
-      browser.open(address.group(1));
+      browser.open(pageAddress(person));
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       browser.press("k");
       browser.awaitText("#sentence", "2 of 3 nodes are connected: writes work");
@@ -187,6 +187,41 @@ class PromptEndToEndTest {
       browser.awaitText("#sentence", "All 3 nodes are connected: writes work");
       assertThat(browser.consoleWarnings()).isEmpty();
     }
+  }
+
+  @Test
+  @LongRun
+  void withAuthOnlyThePageAndTheFaultsNeedNoUser() throws Exception {
+    Files.writeString(folder.resolve("password"), "secret\n");
+    try (InteractiveProcess person =
+        InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1")) {
+      person.expect(PROMPT_END);
+      person.type("put k value --if-absent\r");
+      person.expect("\nOK");
+      String node = raftctl.description("local").nodes().getFirst().address();
+      for (String change : List.of("user add root:secret", "auth enable")) {
+        Etcd.ctl(folder, node, change.split(" ")).run().assertExit(0);
+      }
+
+      person.type("restart 1\r");
+      person.expect("started 1");
+      person.type("get k\r");
+      person.expect("--user");
+      person.type("get k --user root --password-file password\r");
+      person.expect("\nvalue");
+      try (Browser browser = Browser.start()) {
+        browser.open(pageAddress(person));
+        browser.awaitText("#sentence", "writes work");
+      }
+      person.type("exit\r");
+      assertThat(person.awaitEnd()).isZero();
+    }
+  }
+
+  private static String pageAddress(InteractiveProcess person) {
+    Matcher found = Pattern.compile("live page: (\\S+)").matcher(person.screen());
+    assertThat(found.find()).isTrue();
+    return found.group(1);
   }
 
   private static void killSilently(ClusterDescription cluster) {

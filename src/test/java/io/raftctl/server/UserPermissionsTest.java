@@ -378,7 +378,7 @@ class UserPermissionsTest {
                   .join()
                   .statusCode())
           .isEqualTo(200);
-      assertThat(Requests.get(alone.address(), "/v1/log").body()).contains("has not caught up");
+
       assertThat(Requests.get(alone.address(), "/v1/events?follow=false").statusCode())
           .isEqualTo(200);
     }

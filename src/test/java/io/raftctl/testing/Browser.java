@@ -141,6 +141,11 @@ public final class Browser implements AutoCloseable {
 
   @Override
   public void close() {
+    // Debian starts the headless shell from a script, and the driver ends only that script.
+    long first = ((Number) driver.getCapabilities().getCapability("goog:processID")).longValue();
+    List<ProcessHandle> others =
+        ProcessHandle.of(first).stream().flatMap(ProcessHandle::descendants).toList();
+    others.forEach(ProcessHandle::destroyForcibly);
     driver.quit();
   }
 }

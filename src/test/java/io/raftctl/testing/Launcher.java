@@ -1,5 +1,6 @@
 package io.raftctl.testing;
 
+import io.raftctl.cluster.NodeTimes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,18 +18,25 @@ public final class Launcher {
   /// The path of the launcher.
   public static final String PATH = System.getProperty("raftctl.launcher", "raftctl");
 
-  /// Options for processes that end after seconds. Java compiles little, and maps its cache at a
-  /// fixed address. That saves a third of their CPU time. At full [Depth], processes have the
-  /// options that users get.
+  /// Options for processes that end after seconds. Java compiles little, verifies no classes, and
+  /// maps its cache at a fixed address. That saves a third of their CPU time. At full [Depth],
+  /// processes have the options that users get.
   public static final String SHORT_LIVED =
       Depth.IS_FULL
           ? ""
           : "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UnlockDiagnosticVMOptions"
-                + " -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining";
+                + " -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining"
+                + " -XX:-BytecodeVerificationRemote";
 
   /// The same for the nodes of local clusters, which also skip their first collections.
   public static final String LOCAL_NODES =
       Depth.IS_FULL ? "" : SHORT_LIVED + " -XX:CompileThresholdScaling=15 -Xms64m";
+
+  /// Slower than the defaults, which full [Depth] uses. That halves the CPU time of an idle node,
+  /// and a busy machine causes fewer elections.
+  public static final String HEARTBEAT = Depth.count(200, NodeTimes.HEARTBEAT_MILLIS) + "ms";
+
+  private static final String ELECTION_TIMEOUT = Depth.count(600, NodeTimes.ELECTION_MILLIS) + "ms";
 
   private static final Path CACHES =
       Path.of(System.getProperty("raftctl.basedir", "."), "target", "launcher-caches");
@@ -76,6 +84,10 @@ public final class Launcher {
         Map.of(
             "RAFTCTL_JAVA_HOME",
             System.getProperty("java.home"),
+            "RAFTCTL_ELECTION_TIMEOUT",
+            ELECTION_TIMEOUT,
+            "RAFTCTL_HEARTBEAT",
+            HEARTBEAT,
             "RAFTCTL_JAVA_OPTS",
             SHORT_LIVED,
             "RAFTCTL_NODE_JAVA_OPTS",

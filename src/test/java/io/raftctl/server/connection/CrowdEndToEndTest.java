@@ -21,7 +21,6 @@ import io.raftctl.proto.v1.CommandRequest;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.FreePorts;
-import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.RawCall;
@@ -81,7 +80,7 @@ class CrowdEndToEndTest {
                   "--data-dir=data" + id,
                   "--election-timeout=2s",
                   "--ready-file=" + id + ".ready")
-              .with("RAFTCTL_JAVA_OPTS", Launcher.SHORT_LIVED + " -Xmx128m"));
+              .with("RAFTCTL_JAVA_OPTS", "-Xmx128m"));
     }
     leader = URI.create("http://" + addresses.get(Integer.parseInt(nodes.awaitLeader()) - 1));
     Await.until("the store takes writes", () -> http("PUT /kv/big", MEGABYTE).equals("200"));

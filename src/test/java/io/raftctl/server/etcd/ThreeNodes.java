@@ -83,7 +83,7 @@ final class ThreeNodes implements AutoCloseable {
             List.of(),
             folder.resolve("node-" + node),
             ELECTION_TIMEOUT,
-            Duration.ofMillis(50),
+            Duration.ofMillis(200),
             false,
             false,
             64 << 20,
