@@ -16,16 +16,16 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The same sources give the same jar, byte for byte: every entry carries this time. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The profile `quick` has a folder of its own, so that unchecked classes never count as checked. -->
+    <!-- The profile `lint` has a folder of its own, so that unchecked classes never count as checked. -->
     <build.folder>target</build.folder>
     <!-- Records hold byte arrays on purpose, and a doc comment may be nothing but its @throws. -->
     <errorprone.off>-Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF</errorprone.off>
     <!-- These checks find hazards in the product, but only make tests longer. -->
     <errorprone.off.tests>-Xep:NullAway:OFF -Xep:AddressSelection:OFF -Xep:JdkObsolete:OFF -Xep:StringCharset:OFF -Xep:StringSplitter:OFF -Xep:BadImport:OFF -Xep:RefactorSwitch:OFF -Xep:NonAtomicVolatileUpdate:OFF</errorprone.off.tests>
     <lint.verdict>-Werror</lint.verdict>
-    <!-- -Pformat fixes the format; otherwise the build only checks it. -->
+    <!-- -Plint checks the format, and -Pformat fixes it. -->
     <format.mode>check</format.mode>
-    <format.phase>verify</format.phase>
+    <format.phase>none</format.phase>
 
     <!-- The tags of the tests that are left out. The profiles `long` and `quick` change them. -->
     <without.long>long</without.long>
@@ -335,6 +335,25 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
         <executions>
+          <execution>
+            <id>formatter</id>
+            <phase>${format.phase}</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.google.googlejavaformat</groupId>
+                  <artifactId>google-java-format</artifactId>
+                  <version>${formatter.version}</version>
+                  <classifier>all-deps</classifier>
+                  <destFileName>google-java-format.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/tools</outputDirectory>
+            </configuration>
+          </execution>
           <!-- picocli's class files are of Java 5's format, which no AOT cache holds; so we compile its sources. -->
           <execution>
             <id>picocli-sources</id>
@@ -353,6 +372,41 @@
                   <outputDirectory>${generated}/picocli</outputDirectory>
                 </artifactItem>
               </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.3</version>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>${format.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>java</executable>
+              <arguments>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
+                <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
+                <argument>${jvm.options}</argument>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseParallelGC</argument>
+                <argument>-cp</argument>
+                <argument>${project.build.directory}/tools/google-java-format.jar</argument>
+                <argument>${project.basedir}/src/build/Format.java</argument>
+                <argument>${format.mode}</argument>
+                <argument>${project.basedir}/src</argument>
+                <argument>${project.basedir}/testing/src</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
@@ -728,14 +782,13 @@
   </build>
 
   <profiles>
-    <!-- The checks of our own code, unless -Dquick is given. -->
+    <!-- The checks of our own code: mvn -Plint test-compile. -->
     <profile>
       <id>lint</id>
-      <activation>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
+      <properties>
+        <build.folder>target/lint</build.folder>
+        <format.phase>initialize</format.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -801,70 +854,11 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>formatter</id>
-                <phase>${format.phase}</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.google.googlejavaformat</groupId>
-                      <artifactId>google-java-format</artifactId>
-                      <version>${formatter.version}</version>
-                      <classifier>all-deps</classifier>
-                      <destFileName>google-java-format.jar</destFileName>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/tools</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.6.3</version>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>${format.phase}</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <arguments>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</argument>
-                    <argument>--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</argument>
-                    <argument>${jvm.options}</argument>
-                    <argument>-XX:TieredStopAtLevel=1</argument>
-                    <argument>-XX:+UseParallelGC</argument>
-                    <argument>-cp</argument>
-                    <argument>${project.build.directory}/tools/google-java-format.jar</argument>
-                    <argument>${project.basedir}/src/build/Format.java</argument>
-                    <argument>${format.mode}</argument>
-                    <argument>${project.basedir}/src</argument>
-                    <argument>${project.basedir}/testing/src</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
 
-    <!-- -Werror ends the compilation at the first warnings. This profile shows all, and does not fail. -->
+    <!-- -Werror ends the compilation at the first warnings. With this profile, `lint` shows all. -->
     <profile>
       <id>warnings</id>
       <properties>
@@ -881,7 +875,7 @@
       </properties>
     </profile>
 
-    <!-- Without the checks, and without the tests that take seconds. -->
+    <!-- Without the tests that take seconds. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -890,7 +884,6 @@
         </property>
       </activation>
       <properties>
-        <build.folder>target/quick</build.folder>
         <without.slow>slow</without.slow>
         <skip.cpu-bound>true</skip.cpu-bound>
       </properties>

@@ -202,7 +202,7 @@ class UserPermissionsTest {
           both     | read     | /v1/submit                 | {'command':'incr an'}
           write    | read     | /v3/kv/put                 | {'key':<a>}
           write    | read     | /v3/kv/deleterange         | {'key':<a>}
-          write    | read     | /v3/kv/txn                 | {'failure':[{'request_put':{'key':<a>}}]}
+          write    | read     | /v3/kv/txn               | {'failure':[{'request_put':{'key':<a>}}]}
           write    | read     | /v3/kv/put                 | {'key':<b1>,'lease':101}
           writeAll | both     | /v3/kv/put                 | {'key':<b2>,'lease':102}
           write    | read     | /v3/lease/keepalive        | {'ID':101}

@@ -145,7 +145,7 @@ public final class Browser implements AutoCloseable {
     long first = ((Number) driver.getCapabilities().getCapability("goog:processID")).longValue();
     List<ProcessHandle> others =
         ProcessHandle.of(first).stream().flatMap(ProcessHandle::descendants).toList();
-    others.forEach(ProcessHandle::destroyForcibly);
     driver.quit();
+    others.forEach(ProcessHandle::destroyForcibly);
   }
 }

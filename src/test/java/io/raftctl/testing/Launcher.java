@@ -25,8 +25,8 @@ public final class Launcher {
       Depth.IS_FULL
           ? ""
           : "-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=5 -XX:+UnlockDiagnosticVMOptions"
-                + " -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining"
-                + " -XX:-BytecodeVerificationRemote";
+              + " -XX:ArchiveRelocationMode=0 -XX:-AOTReplayTraining"
+              + " -XX:-BytecodeVerificationRemote";
 
   /// The same for the nodes of local clusters, which also skip their first collections.
   public static final String LOCAL_NODES =
