@@ -160,6 +160,8 @@ final class ConsoleText {
   private static List<String> shape(List<String> lines, boolean exact) {
     List<String> shape =
         lines.stream()
+            // On a busy machine, `status` finds the round trips long enough to report them.
+            .filter(line -> !line.startsWith("round trips of the leader"))
             .map(line -> line.replaceAll("[0-9a-f]{16}", "#"))
             .map(line -> line.replaceAll("token [0-9a-f]{8}", "token #"))
             .map(line -> exact ? line : line.replaceAll("[0-9]+", "#"))

@@ -8,7 +8,6 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -30,10 +29,7 @@ final class TableCluster {
     processes = new NodeProcesses(folder, addresses);
     processes.run("cert", "init").assertExit(0);
     processes.run("cert", "issue", "1", "2", "3", "--host", "127.0.0.1").assertExit(0);
-    // Without the optimizing compiler, ChaCha20 is three times as fast as AES.
-    Files.writeString(
-        folder.resolve("security"),
-        "jdk.tls.disabledAlgorithms=TLS_AES_128_GCM_SHA256, TLS_AES_256_GCM_SHA384\n");
+
     withCertificate = new Wire(folder.resolve("certs"), "3");
     withoutCertificate = new Wire(folder.resolve("certs"), "");
   }
@@ -72,7 +68,6 @@ final class TableCluster {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx512m",
-                "-Djava.security.properties=security",
                 jar.endsWith(System.getProperty("raftctl.jar"))
                     ? "-XX:AOTCache=" + Launcher.nodeCache()
                     : "-Xshare:auto",

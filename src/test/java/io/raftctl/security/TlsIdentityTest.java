@@ -160,6 +160,7 @@ class TlsIdentityTest {
   @LongRun
   void keyForRsaPssIsAccepted() throws Exception {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSASSA-PSS");
+    generator.initialize(2048);
     KeyPair one = generator.generateKeyPair();
     assertThat(TlsIdentity.belong(one.getPrivate(), one.getPublic())).isTrue();
     PublicKey other = generator.generateKeyPair().getPublic();

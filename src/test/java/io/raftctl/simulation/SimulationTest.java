@@ -29,9 +29,12 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// The production loop and storage in simulated worlds with faults.
 @CpuBound
+@Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
   /// With fewer seeds some of the required events would not occur.
   private static final long SEEDS = Depth.count(250, 1000);

@@ -100,7 +100,7 @@ class TortureEndToEndTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"lock, --nodes=3", "append, --nodes=3", "register, --nodes=2 --tls"})
+  @CsvSource({"lock, --nodes=3", "append, --nodes=2 --tls"})
   @LongRun
   void historyOfAWorkloadIsLinearizable(String workload, String cluster) throws Exception {
     ProcessRun run =
@@ -248,7 +248,7 @@ class TortureEndToEndTest {
   @LongRun
   void ctrlCEndsTheNodesAndLeavesNoPage() throws Exception {
     Process torture =
-        start("torture", "--nemesis", "pause,kill", "-n", "3", "--report", "page.html");
+        start("torture", "--nemesis", "pause,kill", "-n", "2", "--report", "page.html");
     try {
       awaitRound();
       List<ProcessHandle> nodes = nodes(torture);

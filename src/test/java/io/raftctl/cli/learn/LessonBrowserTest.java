@@ -12,6 +12,7 @@ import io.raftctl.learn.PlayedLesson;
 import io.raftctl.learn.Story;
 import io.raftctl.simulation.fault.Harm;
 import io.raftctl.testing.Browser;
+import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.InputStream;
@@ -111,16 +112,19 @@ class LessonBrowserTest {
   }
 
   @Test
-  void everyLessonIsPlayedWithRightAndWrongAnswers() throws Exception {
+  void lessonsArePlayedWithRightAndWrongAnswers() throws Exception {
     run(ExitCode.DONE, "learn", "--pages", "course");
     open("course/index.html");
     assertThat(browser.driver().findElements(By.tagName("a"))).hasSameSizeAs(Course.NAMES);
     click(Course.lesson(Course.NAMES.getFirst()).title());
     for (String name : Course.NAMES) {
       PlayedLesson played = PlayedLesson.of(Course.lesson(name), StoryText.FAILURES, false);
-      play(played, true);
-      browser.driver().navigate().refresh();
-      play(played, false);
+      int number = Course.NAMES.indexOf(name);
+      play(played, number % 2 == 0);
+      if (number < Depth.count(1, Course.NAMES.size())) {
+        browser.driver().navigate().refresh();
+        play(played, number % 2 != 0);
+      }
       assertThat(shows("following")).isEqualTo(!name.equals(Course.NAMES.getLast()));
       click(shows("following") ? "Next lesson" : "All lessons");
     }

@@ -75,7 +75,7 @@ class PageAndExplainTest {
 
   /// The most moments of a run at which all cards are compared. The states of the nodes are
   /// compared at every moment.
-  private static final int CARDS = 200;
+  private static final int CARDS = Depth.count(40, 200);
 
   /// The texts that a function of the page must give at some moments. They are compared in groups,
   /// by their hashes, because all texts of a run are too long.

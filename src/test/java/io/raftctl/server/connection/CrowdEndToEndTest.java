@@ -277,8 +277,18 @@ class CrowdEndToEndTest {
     int count = 0;
     String refusal = "";
     while (refusal.isEmpty() && count < 100_000) {
-      stream.write(watchOf("w/" + count++));
-      refusal = stream.read().getCancelReason();
+      // In groups, so that each watch does not wait for its own round trip.
+      for (int i = 0; i < 100; i++) {
+        stream.write(watchOf("w/" + (count + i)));
+      }
+      for (int i = 0; i < 100; i++) {
+        String reason = stream.read().getCancelReason();
+        if (reason.isEmpty()) {
+          count++;
+        } else {
+          refusal = reason;
+        }
+      }
     }
     assertThat(refusal).contains("ResourceExhausted");
     assertThat(count).isGreaterThan(4000);
