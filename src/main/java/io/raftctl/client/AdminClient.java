@@ -116,7 +116,7 @@ public final class AdminClient {
             "promote", String.join(",", change.promote()),
             "remove", String.join(",", change.remove()));
     try {
-      return change(Kind.CHANGE, "/v1/members", fields, Members::of);
+      return change(Kind.MEMBER_CHANGE, "/v1/members", fields, Members::of);
     } catch (ClusterException e) {
       throw e.ifUnknown(
           "whether the members change",

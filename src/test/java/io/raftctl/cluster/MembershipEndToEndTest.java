@@ -114,7 +114,8 @@ class MembershipEndToEndTest {
     int leader = awaitLeader();
     int dead = leader == 3 ? 2 : 3;
     kill(dead); // The leader has not noticed it yet.
-    ProcessRun refused = decided("member", "remove", String.valueOf(6 - leader - dead));
+    ProcessRun refused =
+        decided("member", "remove", String.valueOf(6 - leader - dead), "--timeout=30s");
     refused.assertExit(DENIED);
     assertThat(refused.err()).hasLineCount(1).contains("no majority of the remaining voters");
     assertOk("member", "remove", String.valueOf(dead));

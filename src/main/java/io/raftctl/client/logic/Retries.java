@@ -24,6 +24,10 @@ public final class Retries {
     /// A refusal proves nothing about earlier attempts: they may have taken effect, or the client
     /// may have lost its permission since.
     CHANGE,
+    /// The same, but a refusal may take ten heartbeats, whose interval the client does not know. So
+    /// the first attempt already gets half of the time.
+    MEMBER_CHANGE,
+
     /// A change whose cancellation holds for all attempts.
     COMMAND(ErrorCode.CANCELLED),
     /// A negative reply of the state machine holds for all attempts, too.
@@ -77,7 +81,7 @@ public final class Retries {
   private final int commandBytes;
 
   private long pauseNanos = PAUSE_MIN;
-  private long attemptNanosMax = ATTEMPT_MIN;
+  private long attemptNanosMax;
 
   /// The time of a new connection and an answer; null until the first search has ended.
   private @Nullable Duration setUp;
@@ -107,6 +111,7 @@ public final class Retries {
     this.timeout = timeout;
     this.deadlineNanos = deadlineNanos;
     this.commandBytes = commandBytes;
+    this.attemptNanosMax = kind == Kind.MEMBER_CHANGE ? timeout.toNanos() : ATTEMPT_MIN;
   }
 
   public long deadlineNanos() {

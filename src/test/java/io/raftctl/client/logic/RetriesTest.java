@@ -61,6 +61,12 @@ class RetriesTest {
   }
 
   @Test
+  void changeOfMembersWaitsHalfOfItsTimeForTheFirstAnswer() {
+    Retries retries = new Retries(Kind.MEMBER_CHANGE, Duration.ofSeconds(30), at(30_000), 0);
+    assertThat(retries.begin(ONE, 0)).isEqualTo(new Send(ONE, at(15_000)));
+  }
+
+  @Test
   void secondRedirectionInARowLeadsToASearchInTheSameCluster() {
     Retries retries = sent(5000);
 
