@@ -223,10 +223,16 @@ public record Admission(
     return store != null && !store.hasRoomFor(command) && node.status().leads();
   }
 
+  /// Whether this node leads, an operator has raised an alarm, and the command needs room.
   boolean alarmRefuses(byte[] command) {
-    KeySpace keys = store == null ? null : store.keySpace();
-    boolean isRaised = keys != null && !keys.alarms().isEmpty() && node.status().leads();
-    return isRaised && store != null && !store.frees(command);
+    if (store == null) {
+      return false;
+    }
+    KeySpace keys = store.keySpace();
+    return keys != null
+        && !keys.alarms().isEmpty()
+        && node.status().leads()
+        && !store.frees(command);
   }
 
   /// Like [#lacksQuota], for a command that is refused then. The quota may count as used from now

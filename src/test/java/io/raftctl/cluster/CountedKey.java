@@ -135,7 +135,6 @@ final class CountedKey {
   private void answered(StreamClient client, int place, Outcome outcome) {
     synchronized (this) {
       outcomes.set(place, outcome);
-
       acknowledged += outcome instanceof Outcome.Done ? 1 : 0;
     }
     var _ = SENDER.schedule(() -> next(client), pauseMillis, TimeUnit.MILLISECONDS);

@@ -234,9 +234,8 @@ class TlsEndToEndTest {
     for (String mode : List.of("accept", "prefer")) {
       for (String id : List.of("1", "2", "3")) {
         restart(id, with(files(id), "--tls-mode=" + mode));
-        Await.until("node " + id + " is back", () -> nodes.run("status").exit() == 0);
+        Await.until("node " + id + " is back", () -> run(files("ann"), "status").exit() == 0);
       }
-      Await.until("TLS is served", () -> run(files("ann"), "status").exit() == 0);
     }
     Files.createFile(folder.resolve("enough"));
     assertThat(writes.waitFor()).as(Files.readString(folder.resolve("err"))).isZero();

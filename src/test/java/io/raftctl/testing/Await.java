@@ -43,7 +43,7 @@ public final class Await {
       } catch (Exception e) {
         last = e;
       }
-      // A costly condition, such as a command, leaves time for the processes that it waits for.
+      // The pause is longer after a costly check, so that the awaited processes get the processor.
       long costMillis = (System.nanoTime() - asked) / 1_000_000;
       sleep(what, Math.clamp(2 * costMillis, pollMillis, COSTLY_POLL_MILLIS_MAX));
       pollMillis = Math.min(2 * pollMillis, POLL_MILLIS_MAX);

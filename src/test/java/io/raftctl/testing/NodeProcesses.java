@@ -23,7 +23,6 @@ import java.util.stream.IntStream;
 /// The output of a node is in `NAME.out` and `NAME.err`. The file `NAME.ready` exists once the node
 /// serves.
 public final class NodeProcesses {
-
   private final Path folder;
   private final List<String> endpoints;
   private final List<Process> processes = new ArrayList<>();

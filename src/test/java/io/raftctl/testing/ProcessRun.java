@@ -68,8 +68,8 @@ public record ProcessRun(int exit, String out, String err) {
     }
 
     /// The same in a session of its own, like the nodes of a local cluster. Linux shares the
-    /// processors equally among sessions, so nodes in the session of the tests would starve beside
-    /// those.
+    /// processors equally among sessions, so nodes that share one session would get too little
+    /// time.
     public Order inOwnSession() {
       Stream<String> prefix = Files.exists(SETSID) ? Stream.of(SETSID.toString()) : Stream.of();
       return new Order(

@@ -1,6 +1,6 @@
 package io.raftctl.cli.etcd;
 
-import io.raftctl.cli.log.Recovery;
+import io.raftctl.cli.log.ClusterRecovery;
 import io.raftctl.cli.snapshot.EtcdSnapshots;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
@@ -155,7 +155,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     Path forced = sibling(old, FORCED);
     Path replaced = sibling(old, REPLACED);
     delete(forced);
-    Recovery.keepingRevision(old, id, forced);
+    ClusterRecovery.keepingRevision(old, id, forced);
     delete(replaced);
     rename(old, replaced);
     rename(forced, old);

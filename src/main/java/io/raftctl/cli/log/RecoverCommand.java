@@ -108,11 +108,12 @@ public final class RecoverCommand extends Subcommand {
                 survivor,
                 committed(survivor),
                 id,
-                name == null ? Recovery.derivedName(survivor) : name,
+                name == null ? ClusterRecovery.derivedName(survivor) : name,
                 RestoreNotes.of(survivor, changes.chosen()),
                 dry);
         if (!dry) {
-          new Recovery(survivor, plan.cluster, id, plan.notes).writeTo(directory.resolve(target));
+          new ClusterRecovery(survivor, plan.cluster, id, plan.notes)
+              .writeTo(directory.resolve(target));
         } else if (chosen && Files.exists(directory.resolve(target))) {
           try (FileDisk used = FileDisk.openForReading(directory.resolve(target))) {
             DataDirectory.requireNone(used);

@@ -22,7 +22,7 @@ import java.util.SplittableRandom;
 ///
 /// @param cluster the name of the new cluster
 /// @param id that of the new node
-public record Recovery(Survivor survivor, String cluster, NodeId id, RestoreNotes notes) {
+public record ClusterRecovery(Survivor survivor, String cluster, NodeId id, RestoreNotes notes) {
   private static final LogOptions LOG =
       new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
 
@@ -32,7 +32,7 @@ public record Recovery(Survivor survivor, String cluster, NodeId id, RestoreNote
       disk.lockAgainstNodes();
       try (Survivor survivor = Survivor.open(disk, 0)) {
         RestoreNotes notes = RestoreNotes.of(survivor, RestoreOptions.NONE);
-        new Recovery(survivor, derivedName(survivor), id, notes).writeTo(target);
+        new ClusterRecovery(survivor, derivedName(survivor), id, notes).writeTo(target);
       }
     }
   }
