@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -129,8 +130,12 @@ class NodeUsersEndToEndTest {
     done(follower, ann, path, "{'command':'put a 1'}");
     assertThat(done(follower, ann, "/kv/a", "")).isEqualTo("1");
     done(follower, root, "/v1/block", "{}");
+    long start = System.nanoTime();
     manage("user/delete", "{'name':'ann'}");
 
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .as("the change waits for the node, and is then acknowledged without it")
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     assertThat(post(follower, ann, path, "{'command':'put a 2'}").statusCode()).isEqualTo(403);
     assertThat(done(leader, root, "/kv/a", "")).isEqualTo("1");
     String range = "{'key':'" + base64("a") + "','serializable':true}";

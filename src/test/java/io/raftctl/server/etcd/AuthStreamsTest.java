@@ -23,6 +23,8 @@ import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
+import io.raftctl.proto.v1.PeerBatch;
+import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.UncheckedIOException;
@@ -180,6 +182,36 @@ class AuthStreamsTest {
       assertThat(renew(renewals, lease)).isEqualTo(600);
       assertThat(watch(anonymous, "a").getCancelReason()).endsWith("user name is empty");
     }
+  }
+
+  @Test
+  void restartEndsTheWatchesFromBeforeAuthWasEnabled() throws Exception {
+    auth("disable", "{}");
+    var stream = WatchGrpc.newBlockingV2Stub(as(2)).watch();
+    var create = WatchCreateRequest.newBuilder().setKey(copyFromUtf8("g"));
+    stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
+    assertThat(stream.read().getCanceled()).isFalse();
+    enable();
+
+    nodes.restart(2);
+
+    assertThatThrownBy(stream::read).hasMessageStartingWith("UNAVAILABLE");
+    RangeRequest read = RangeRequest.newBuilder().setKey(copyFromUtf8("g")).build();
+    Await.until(
+        "the node serves again", () -> KVGrpc.newBlockingStub(as(2, root)).range(read).hasHeader());
+    try (RecordedWatches again = new RecordedWatches(as(2))) {
+      assertThat(watch(again, "g").getCancelReason()).endsWith("user name is empty");
+    }
+  }
+
+  @Test
+  void streamBetweenNodesNeedsNoLoginWithoutTls() throws Exception {
+    var stream = PeerGrpc.newBlockingV2Stub(as(0)).deliver();
+    stream.write(
+        PeerBatch.newBuilder().setCluster("test").setFrom("9").setTo("1").setAsk(7).build());
+
+    assertThat(stream.read().getAsk()).isEqualTo(7);
+    stream.cancel("the test is over", null);
   }
 
   @Test
