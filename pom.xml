@@ -544,9 +544,9 @@
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>${jvm.short-tests}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Two processes, as most tests wait for elections and time limits half of the time. Each has
+          <!-- Three processes, as most tests wait for elections and time limits half of the time. Each has
                ports of its own for local clusters. -->
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <!-- The tests of torture are the longest, and must not be the last. -->
           <runOrder>reversealphabetical</runOrder>
           <environmentVariables>

@@ -33,7 +33,7 @@ build_once() {
   if [ ! -f "$jar" ]; then
     echo 'raftctl: building raftctl, once …' >&2
     # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
-    if ! JAVA25_HOME=$java_home mvn -B -q -f "${here%/*}/pom.xml" -Dquick -Dmaven.test.skip=true package \
+    if ! JAVA25_HOME=$java_home mvn -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true package \
       >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
       cat -- "$log" >&2
       rm -rf -- "$lock"

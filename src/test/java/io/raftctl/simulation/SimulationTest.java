@@ -223,7 +223,6 @@ class SimulationTest {
 
     /// An emptied data directory has the incarnation of the previous one.
     @Test
-    @LongRun
     void wipedDiskThatStillCounts() {
       InjectedBug trusting =
           new InjectedBug() {
@@ -232,7 +231,8 @@ class SimulationTest {
               return 7;
             }
           };
-      assertThat(firstFailure(trusting)).containsAnyOf("commit:", "leader completeness");
+      // One seed in a hundred finds this bug, so the search begins at such a seed.
+      assertThat(firstFailure(132, trusting)).containsAnyOf("commit:", "leader completeness");
     }
 
     @Test
@@ -266,8 +266,12 @@ class SimulationTest {
     }
 
     private String firstFailure(InjectedBug injectedBug) {
+      return firstFailure(1, injectedBug);
+    }
+
+    private String firstFailure(long firstSeed, InjectedBug injectedBug) {
       List<String> found = new ArrayList<>();
-      for (long seed = 1; seed <= SEEDS && found.isEmpty(); seed++) {
+      for (long seed = firstSeed; seed < firstSeed + SEEDS && found.isEmpty(); seed++) {
         try {
           Simulation.run(seed, RunOptions.NONE, RunObservers.none(), injectedBug);
         } catch (SimulationFailure e) {

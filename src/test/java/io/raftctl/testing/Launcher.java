@@ -113,7 +113,6 @@ public final class Launcher {
       builder.environment().putAll(ENVIRONMENT);
       builder.environment().put("RAFTCTL_AOT", "quick");
       try {
-
         builder.start().waitFor();
       } catch (IOException e) {
         throw new ExceptionInInitializerError(e);
