@@ -204,14 +204,13 @@ class AuthStreamsTest {
     }
   }
 
+  /// The stream is refused by a rule for members, which applies only after the check of the caller.
   @Test
-  void streamBetweenNodesNeedsNoLoginWithoutTls() throws Exception {
+  void withoutTlsAStrangerIsTakenForTheNodeThatItNames() throws Exception {
     var stream = PeerGrpc.newBlockingV2Stub(as(0)).deliver();
-    stream.write(
-        PeerBatch.newBuilder().setCluster("test").setFrom("9").setTo("1").setAsk(7).build());
+    stream.write(PeerBatch.newBuilder().setCluster("test").setFrom("9").setTo("1").build());
 
-    assertThat(stream.read().getAsk()).isEqualTo(7);
-    stream.cancel("the test is over", null);
+    assertThatThrownBy(stream::read).hasMessageContaining("node 9 is not a member");
   }
 
   @Test
