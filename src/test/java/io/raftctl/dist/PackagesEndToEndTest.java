@@ -34,9 +34,10 @@ class PackagesEndToEndTest {
   /// Java refuses to start if the start-up cache does not fit, instead of doing without.
   private static final String CACHE_REQUIRED = "RAFTCTL_JAVA_OPTS=-XX:AOTMode=on ";
 
+  /// The cluster has a name, because a detached cluster of the host may have the default one.
   private static final String SESSION =
       CACHE_REQUIRED
-          + "raftctl local-cluster -n 2 --tls --ephemeral <<'END'\n"
+          + "raftctl local-cluster --name packaged -n 2 --tls --ephemeral <<'END'\n"
           + "put greeting hello\n"
           + "get greeting\n"
           + "END\n";
