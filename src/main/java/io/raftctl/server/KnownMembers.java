@@ -170,13 +170,16 @@ final class KnownMembers implements ClusterCheck {
       }
       return null;
     }
-    GrpcTransport connected = transport;
-    if (status.leads() || address == null || connected == null) {
+    if (status.leads()) {
       return new Refusal(
           false,
           status.members().removed().contains(node)
               ? "node " + node + " is being removed"
               : ClusterMismatch.refusalOfUnknown(node));
+    }
+    GrpcTransport connected = transport;
+    if (address == null || connected == null) {
+      return new Refusal(false, "node " + node + " is not a member as far as the receiver knows");
     }
     connected.connectTo(node, address);
     return null;

@@ -104,6 +104,16 @@ class KnownMembersAdmissionTest {
     assertThat(knownMembers.refusal(TWO, 7, null, null)).isNull();
   }
 
+  /// Start scripts delete the data of a node that gets the leader's refusal.
+  @Test
+  void startingNodeDoesNotRefuseLikeALeader() {
+    KnownMembers starting =
+        new KnownMembers(TestServer.settings("4", Map.of()), new NodeGate(FOUR, AccessTable.EMPTY));
+
+    assertThat(starting.refusal(TWO, 7, address(), null).why())
+        .isEqualTo("node 2 is not a member as far as the receiver knows");
+  }
+
   @Test
   void leaderDoesNotAdviseToAddANodeThatItIsRemoving() {
     node.role = "leader";
