@@ -176,7 +176,7 @@ final class Registration implements AutoCloseable {
             boolean lacksToken = problem.message().equals(Refusal.withoutUser().message());
             if (lacksToken) {
               limitedLog.log(
-                  "Auth is on, so this node waits until 'raftctl member add' has added it");
+                  "Auth is on, so this node waits for the log, which it gets after 'member add'");
             } else if (mayBeMember(status) || mayBeMember(served.node().status())) {
               complain(status, address, problem);
             } else {

@@ -180,7 +180,7 @@ class NodeUsersEndToEndTest {
         "--http=127.0.0.1:0",
         "--join=" + addresses.getFirst(),
         "--data-dir=data2");
-    awaitLog(2, "waits until 'raftctl member add' has added it");
+    awaitLog(2, "waits for the log, which it gets after 'member add'");
 
     nodes.run(("member add 2=" + addresses.get(1) + AS_ROOT).split(" ")).assertExit(0);
 

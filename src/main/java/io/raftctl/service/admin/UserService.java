@@ -74,10 +74,12 @@ public final class UserService {
   }
 
   /// The users with all acknowledged changes. A node without a leader gives its own, so that an
-  /// operator can log in to a cluster that has lost its quorum.
+  /// operator can log in to a cluster that has lost its quorum. But it says that Auth is off only
+  /// once it has caught up, because clients then go on without a login.
   public CompletableFuture<UserTable> current(Caller caller) {
     NodeStatus now = node.status();
-    if (now.leader() == null || now.members().staysLearner(now.id())) {
+    boolean knowsAuth = node.hasCaughtUpOnce() || node.access().users().isEnabled();
+    if (knowsAuth && (now.leader() == null || now.members().staysLearner(now.id()))) {
       return CompletableFuture.completedFuture(node.access().users());
     }
     return leader.read(
@@ -104,7 +106,7 @@ public final class UserService {
 
   /// Checks a password, and returns a token for its user.
   public String logIn(Caller caller, String name, String password) throws InterruptedException {
-    UserTable users = Blocking.await(current(caller));
+    UserTable users = Blocking.await(caller.step(this::current));
     if (users.lacksLoginKey()) {
       users = Blocking.await(withLoginKey(caller));
     }

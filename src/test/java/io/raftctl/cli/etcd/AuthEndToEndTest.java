@@ -15,6 +15,7 @@ import io.raftctl.testing.ProcessRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -313,7 +314,7 @@ class AuthEndToEndTest {
   }
 
   @Test
-  void nodeThatMissedTheFirstUserShowsNoEntriesUntilItHasCaughtUp() throws Exception {
+  void nodeThatMissedTheFirstUserHoldsLoginsAndEntriesUntilItHasCaughtUp() throws Exception {
     start(3);
     members.ctl("put secret 1");
     members.kill(3);
@@ -327,7 +328,14 @@ class AuthEndToEndTest {
     Await.until("it is live", () -> status(members.client(3), "/livez", "").equals("200"));
 
     assertThat(status(members.client(3), "/v1/events", "")).isEqualTo("503");
+    String root = "-d '{\"name\":\"root\",\"password\":\"secret\"}'";
+    var login = new FutureTask<>(() -> status(members.client(3), "/v3/auth/authenticate", root));
+    Thread.startVirtualThread(login);
+    assertThat(status(members.client(3), "/v3/auth/status", "--max-time 1 -d {}"))
+        .as("the node does not say that Auth is off")
+        .isEqualTo("000");
     members.signal(1, "CONT");
+    assertThat(login.get()).isEqualTo("200");
     members.awaitLog(3, "ready to serve");
     assertThat(status(members.client(3), "/v1/log", "")).isEqualTo("403");
   }
