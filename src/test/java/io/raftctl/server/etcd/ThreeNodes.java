@@ -1,10 +1,7 @@
 package io.raftctl.server.etcd;
 
-import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.raftctl.api.Address;
-import io.raftctl.proto.etcd.MaintenanceGrpc;
-import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
@@ -37,7 +34,7 @@ final class ThreeNodes implements AutoCloseable {
   private final List<NodeServer> servers = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
-  /// Returns once all nodes know the leader, as clients may require one.
+  /// Returns once all nodes know the leader and have caught up with it.
   ///
   /// @param folder gets the data directories
   ThreeNodes(Path folder) throws IOException, StartException {
@@ -59,17 +56,12 @@ final class ThreeNodes implements AutoCloseable {
       throw e;
     }
     members.values().forEach(address -> channels.add(connect(address)));
-    Await.until("all nodes know the leader", () -> channels.stream().allMatch(ThreeNodes::follows));
+    Await.until("all nodes can serve", () -> servers.stream().allMatch(it -> it.led().isDone()));
   }
 
   /// Opens a connection to any server. The caller closes it before this object.
   ManagedChannel connect(Address server) {
     return Channels.open(io, new InetSocketAddress(server.host(), server.port()));
-  }
-
-  private static boolean follows(Channel node) {
-    StatusRequest question = StatusRequest.getDefaultInstance();
-    return MaintenanceGrpc.newBlockingStub(node).status(question).getLeader() != 0;
   }
 
   private NodeSettings settings(NodeId node) {
