@@ -2,7 +2,6 @@ package io.raftctl.statemachine.session;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePMap;
 
 /// The record of one session. It is immutable: each method returns a new session, which shares the
 /// unchanged parts.
@@ -16,12 +15,7 @@ import org.pcollections.TreePMap;
 ///   [RequestState.NotYetApplied]
 /// @param bytes its size, as it is counted against the limits
 record Session(
-    long id,
-    long knownSince,
-    long lastUsed,
-    long floor,
-    TreePMap<Long, RequestState> requestStates,
-    long bytes) {
+    long id, long knownSince, long lastUsed, long floor, RequestStates requestStates, long bytes) {
   /// The size of a session without requests, as it is counted against the limits: a round number
   /// near the size of its objects. Like the limits, it is part of the replicated state machine.
   static final long BYTES = 400;
@@ -31,7 +25,7 @@ record Session(
 
   /// A session that has just been opened.
   Session(long id, long knownSince, long lastUsed) {
-    this(id, knownSince, lastUsed, 1, TreePMap.empty(), BYTES);
+    this(id, knownSince, lastUsed, 1, RequestStates.EMPTY, BYTES);
   }
 
   /// @param since `since` of the request, or 0 if unknown
@@ -47,7 +41,7 @@ record Session(
 
   /// Whether the request has run, was cancelled, or is too old to run.
   boolean isHandled(long sequence) {
-    return sequence < floor || requestStates.containsKey(sequence);
+    return sequence < floor || requestStates.get(sequence) != null;
   }
 
   Session usedAt(long index) {
@@ -59,27 +53,21 @@ record Session(
     if (sequence <= floor) {
       return this;
     }
-    long left = bytes;
-    TreePMap<Long, RequestState> unsettled = requestStates;
-    if (!requestStates.isEmpty() && requestStates.firstKey() < sequence) {
-      for (RequestState settled : requestStates.headMap(sequence).values()) {
-        left -= bytes(settled);
-      }
-      unsettled = requestStates.tailMap(sequence);
-    }
-    return new Session(id, knownSince, lastUsed, sequence, unsettled, left);
+    long[] left = {bytes};
+    RequestStates unsettled = requestStates.from(sequence, settled -> left[0] -= bytes(settled));
+    return new Session(id, knownSince, lastUsed, sequence, unsettled, left[0]);
   }
 
   Session with(long sequence, RequestState requestState) {
     assert sequence >= floor && !(requestState instanceof RequestState.NotYetApplied)
         : sequence + " " + requestState;
-    assert !requestStates.containsKey(sequence) : "a request has one state";
+    assert requestStates.get(sequence) == null : "a request has one state";
     return new Session(
         id,
         knownSince,
         lastUsed,
         floor,
-        requestStates.plus(sequence, requestState),
+        requestStates.with(sequence, requestState),
         bytes + bytes(requestState));
   }
 
@@ -87,15 +75,19 @@ record Session(
   /// again. The floor cannot rise above the largest possible sequence, so a request with that
   /// sequence is recorded as forgotten instead.
   Session shrunkTo(long bytesMax) {
-    Session left = this;
+    if (bytes <= bytesMax) {
+      return this;
+    }
+    RequestStates sorted = RequestStates.of(requestStates.all());
+    Session left = new Session(id, knownSince, lastUsed, floor, sorted, bytes);
     while (left.bytes > bytesMax) {
-      Map.@Nullable Entry<Long, RequestState> lowest = left.requestStates.firstEntry();
+      Map.@Nullable Entry<Long, RequestState> lowest = left.requestStates.all().firstEntry();
       if (lowest == null) {
         return left;
       }
       if (lowest.getKey() == Long.MAX_VALUE) {
         long empty = left.bytes - bytes(lowest.getValue());
-        return new Session(id, knownSince, lastUsed, left.floor, TreePMap.empty(), empty)
+        return new Session(id, knownSince, lastUsed, left.floor, RequestStates.EMPTY, empty)
             .with(Long.MAX_VALUE, new RequestState.Forgotten());
       }
       left = left.settledBelow(lowest.getKey() + 1);

@@ -42,8 +42,9 @@ final class SessionFormat {
       out.writeLong(session.knownSince());
       out.writeLong(session.lastUsed());
       out.writeLong(session.floor());
-      out.writeInt(session.requestStates().size());
-      for (Map.Entry<Long, RequestState> entry : session.requestStates().entrySet()) {
+      Map<Long, RequestState> requests = session.requestStates().all();
+      out.writeInt(requests.size());
+      for (Map.Entry<Long, RequestState> entry : requests.entrySet()) {
         out.writeLong(entry.getKey());
         writeState(entry.getValue(), out);
       }
