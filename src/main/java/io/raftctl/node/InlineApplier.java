@@ -17,6 +17,7 @@ import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionMachine;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -37,12 +38,20 @@ public final class InlineApplier implements Applier {
   /// by the time to make one long reply at most, however many such commands are committed at once.
   static final int SHORT_REPLY_CHARS = 16 << 10;
 
+  /// The most commands that are decoded and announced to the machine together, and their size.
+  private static final int AHEAD_MAX = 32;
+
+  private static final int AHEAD_BYTES_MAX = 64 << 10;
+
   private final SessionMachine machine;
   private final WaitingClients pending;
   private final AppliedCommands commands;
 
   /// Committed entries that are left for the next turns.
   private final Deque<Entry> unapplied = new ArrayDeque<>();
+
+  /// The commands of the first entries of `unapplied`. It ends before any other kind of entry.
+  private final Deque<SessionCommand> decoded = new ArrayDeque<>();
 
   /// Reads without an answer. Those whose index is applied already, such as stale reads, are at the
   /// front. The others are in the order of their indexes, because the index of a linearizable read
@@ -93,6 +102,7 @@ public final class InlineApplier implements Applier {
     applied = state.last();
     configuration = state.configuration();
     unapplied.removeIf(entry -> entry.index() <= applied.index());
+    decoded.clear();
     commands.skippedTo(applied.index());
     pending.skippedTo(applied.index());
     answerReads();
@@ -109,14 +119,14 @@ public final class InlineApplier implements Applier {
     unapplied.addAll(committed);
     boolean ends = false;
     while (!unapplied.isEmpty() && !ends) {
-      Entry entry = unapplied.removeFirst();
+      Entry entry = unapplied.getFirst();
       assert entry.index() == applied.index() + 1 : entry.id() + " applied after " + applied;
-      SessionCommand command =
-          entry.kind() == Entry.Kind.COMMAND ? CommandEnvelope.decode(entry.data()) : null;
+      SessionCommand command = entry.kind() == Entry.Kind.COMMAND ? nextCommand() : null;
       if (command != null && !machine.prepare(command)) {
-        unapplied.addFirst(entry); // The next turn continues.
-        break;
+        break; // The next turn continues.
       }
+      unapplied.removeFirst();
+      decoded.pollFirst();
       Answer outcome =
           switch (entry.kind()) {
             case COMMAND -> apply(entry.id(), Objects.requireNonNull(command));
@@ -136,6 +146,27 @@ public final class InlineApplier implements Applier {
       ends = outcome instanceof Answer.Done done && done.reply().isLongerThan(SHORT_REPLY_CHARS);
     }
     answerReads();
+  }
+
+  private SessionCommand nextCommand() {
+    if (decoded.isEmpty()) {
+      List<byte[]> ahead = new ArrayList<>(AHEAD_MAX);
+      long bytes = 0;
+      for (Entry entry : unapplied) {
+        boolean isFull = decoded.size() == AHEAD_MAX || bytes > AHEAD_BYTES_MAX;
+        if (isFull || entry.kind() != Entry.Kind.COMMAND) {
+          break;
+        }
+        decoded.add(CommandEnvelope.decode(entry.data()));
+        bytes += entry.size();
+        byte[] command = decoded.getLast().machineCommand();
+        if (command != null) {
+          ahead.add(command);
+        }
+      }
+      machine.prefetch(ahead);
+    }
+    return decoded.getFirst();
   }
 
   /// From this entry on, the cluster may write formats of this version.

@@ -11,6 +11,7 @@ import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine, whose commands, replies and states are compared with those of the other
@@ -117,6 +118,11 @@ final class ObservedMachine implements StoreMachine {
   @Override
   public void beginRevisions() {
     machine.beginRevisions();
+  }
+
+  @Override
+  public void prefetch(List<byte[]> commands) {
+    machine.prefetch(commands);
   }
 
   @Override

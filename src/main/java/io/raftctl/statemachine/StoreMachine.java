@@ -1,5 +1,6 @@
 package io.raftctl.statemachine;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A state machine with revisions, which runs on the thread of the node's loop and lives in its
@@ -11,6 +12,10 @@ public interface StoreMachine extends StateMachine {
   ///
   /// @return whether [#apply] of this command takes a short time now; otherwise call this again
   boolean prepare(byte[] command);
+
+  /// Announces the next commands, so that the machine can fetch their data into the caches of the
+  /// processor. The state does not change.
+  default void prefetch(List<byte[]> commands) {}
 
   /// The reason why a command should not enter the log now, or null. For example, it may read so
   /// many keys that it would delay the heartbeats of every node. Any thread may call this. It

@@ -2,6 +2,9 @@ package io.raftctl.store;
 
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.Request;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// taken literally, so `C:\dir` and `it's` need no quotes.
 public final class CommandText {
   private static final byte[] PUT = {'p', 'u', 't', ' '};
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final String text;
   private int position;
@@ -92,6 +98,21 @@ public final class CommandText {
   /// Reads the usual put without making text of it: `put`, a key and a value in ASCII, with one
   /// blank between them and no quote at their starts. Returns null for any other command.
   static Request.@Nullable Put plainPut(byte[] command) {
+    Bytes key = keyOfPlainPut(command);
+    if (key == null) {
+      return null;
+    }
+    int value = PUT.length + key.length() + 1;
+    return value >= command.length
+            || command[value] == '"'
+            || command[value] <= ' '
+            || !isAscii(command)
+        ? null
+        : Request.Put.of(key, Bytes.wrap(Arrays.copyOfRange(command, value, command.length)));
+  }
+
+  /// The key of a command that begins like the usual put; otherwise null.
+  static @Nullable Bytes keyOfPlainPut(byte[] command) {
     if (command.length < PUT.length || !Arrays.equals(command, 0, PUT.length, PUT, 0, PUT.length)) {
       return null;
     }
@@ -99,19 +120,22 @@ public final class CommandText {
     while (blank < command.length && command[blank] > ' ') {
       blank++;
     }
-    int value = blank + 1;
-    if (blank == PUT.length || value >= command.length || command[blank] != ' ') {
-      return null;
+    boolean isWord = blank > PUT.length && blank < command.length && command[blank] == ' ';
+    return isWord && command[PUT.length] != '"'
+        ? Bytes.wrap(Arrays.copyOfRange(command, PUT.length, blank))
+        : null;
+  }
+
+  private static boolean isAscii(byte[] bytes) {
+    long bits = 0;
+    int at = 0;
+    for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
+      bits |= (long) LONGS.get(bytes, at);
     }
-    int bits = 0;
-    for (int at = value; at < command.length; at++) {
-      bits |= command[at];
+    for (; at < bytes.length; at++) {
+      bits |= bytes[at];
     }
-    return bits < 0 || command[PUT.length] == '"' || command[value] == '"' || command[value] <= ' '
-        ? null
-        : Request.Put.of(
-            Bytes.wrap(Arrays.copyOfRange(command, PUT.length, blank)),
-            Bytes.wrap(Arrays.copyOfRange(command, value, command.length)));
+    return (bits & 0x8080_8080_8080_8080L) == 0;
   }
 
   boolean atEnd() {

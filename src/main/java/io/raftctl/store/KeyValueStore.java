@@ -18,6 +18,8 @@ import io.raftctl.store.keyspace.Result;
 import io.raftctl.store.keyspace.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Keys and values. They are bytes; the commands in text form read and write them as UTF-8.
@@ -74,6 +76,10 @@ public final class KeyValueStore implements StoreMachine {
   /// preparation. Owned by the thread that applies the log.
   private @Nullable LongDeletion prepared;
 
+  /// The result of the last [#prefetch]. Without it, the compiler would remove that work.
+  @SuppressWarnings("UnusedVariable")
+  private long prefetched;
+
   /// A store whose size only the heap limits.
   public KeyValueStore() {
     this(Long.MAX_VALUE);
@@ -117,6 +123,21 @@ public final class KeyValueStore implements StoreMachine {
       case Keys keys -> Reply.ok(String.join("", keys(keys.prefix())));
       case NotUnderstood no -> notUnderstood(no.why());
     };
+  }
+
+  @Override
+  public void prefetch(List<byte[]> commands) {
+    List<Bytes> keys = new ArrayList<>(commands.size());
+    for (byte[] command : commands) {
+      Bytes key =
+          RequestFormat.isRequest(command)
+              ? RequestFormat.keyOfPut(command)
+              : CommandText.keyOfPlainPut(command);
+      if (key != null) {
+        keys.add(key);
+      }
+    }
+    prefetched = keys.size() > 1 ? space.prefetch(keys) : 0;
   }
 
   @Override

@@ -364,12 +364,20 @@ class InlineApplierTest {
   }
 
   @Test
-  void entryOutOfOrderOrOfUnknownFormatStopsTheNode() {
+  void entryOutOfOrderStopsTheNode() {
     assertThatThrownBy(() -> applier.apply(List.of(opening(at(2, 1)))))
         .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
+  void commandOfUnknownFormatStopsTheNode() {
     Entry garbage = new Entry(at(1, 1), Entry.Kind.COMMAND, new byte[] {9});
     assertThatThrownBy(() -> applier.apply(List.of(garbage)))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void newerVersionOfTheFormatsStopsTheNode() {
     Entry newer = omitted(at(1, 1), FormatVersion.NEWEST + 1);
     assertThatThrownBy(() -> applier.apply(List.of(newer)))
         .isInstanceOf(IllegalArgumentException.class)

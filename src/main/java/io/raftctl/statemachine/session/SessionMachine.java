@@ -10,6 +10,7 @@ import io.raftctl.statemachine.access.AccessTable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// A state machine that runs each request of a session at most once (thesis §6.3).
@@ -61,6 +62,13 @@ public final class SessionMachine {
       case SessionCommand.ChangeAccess tokenChange ->
           runOnce(at, tokenChange.header(), () -> change(at, tokenChange.change()));
     };
+  }
+
+  /// See [StoreMachine#prefetch].
+  public void prefetch(List<byte[]> commands) {
+    if (machine instanceof StoreMachine store) {
+      store.prefetch(commands);
+    }
   }
 
   /// See [StoreMachine#prepare].

@@ -87,6 +87,23 @@ final class KeyIndex {
     return -(side == 0 ? low : side < 0 ? 0 : heads.length) - 1;
   }
 
+  /// The last position whose key is not after this one, judged by the heads alone. So it may be
+  /// wrong, but it reads no key, and has no branch that the processor could mispredict.
+  int guess(Bytes key) {
+    long head = head(key.shared(), prefixLength) >>> 1;
+    int above = 0;
+    for (long each : heads) {
+      above += (int) ((head - (each >>> 1)) >>> 63);
+    }
+    return Math.max(0, heads.length - above - 1);
+  }
+
+  /// Reads something from each cache line of the heads.
+  long prefetch() {
+    int last = heads.length - 1;
+    return heads[last] + heads[last / 4] + heads[last / 2] + heads[last * 3 / 4];
+  }
+
   /// 0 if the key begins with the prefix. Otherwise the key is before or after all keys.
   private int compareWithPrefix(Bytes key) {
     int length = Math.min(key.length(), prefix.length);

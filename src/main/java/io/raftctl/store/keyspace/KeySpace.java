@@ -233,6 +233,11 @@ public final class KeySpace implements StateMachine.State {
     return pairs.get(key);
   }
 
+  /// See [KeyTree#prefetch].
+  public long prefetch(List<Bytes> keys) {
+    return pairs.prefetch(keys);
+  }
+
   /// The next key space, and the result for the client.
   public record Applied(KeySpace next, Result result) {}
 

@@ -102,6 +102,38 @@ final class KeyTree {
     return at < 0 ? null : (KeyValue) node.slots[at];
   }
 
+  /// Fetches the paths to some keys into the caches of the processor.
+  ///
+  /// A search waits for the memory about ten times, because each read needs the one before it. This
+  /// method takes one step for all keys at a time, so the processor waits for many reads at once.
+  ///
+  /// @return a number without a meaning, which depends on all reads
+  long prefetch(List<Bytes> keys) {
+    KeyTree[] nodes = new KeyTree[size == 0 ? 0 : keys.size()];
+    Arrays.fill(nodes, this);
+    int[] slots = new int[nodes.length];
+    long read = 0;
+    while (nodes.length > 0) {
+      for (KeyTree node : nodes) {
+        read += node.index.prefetch() + (node.slots[node.slots.length - 1] == null ? 0 : 1);
+      }
+      for (int at = 0; at < nodes.length; at++) {
+        slots[at] = nodes[at].index.guess(keys.get(at));
+      }
+      if (nodes[0].isLeaf()) {
+        break;
+      }
+      for (int at = 0; at < nodes.length; at++) {
+        nodes[at] = nodes[at].child(slots[at]);
+      }
+    }
+    for (int at = 0; at < nodes.length; at++) {
+      KeyValue pair = (KeyValue) nodes[at].slots[slots[at]];
+      read += pair.length() + nodes[at].index.key(slots[at]).length;
+    }
+    return read;
+  }
+
   /// The tree after a put, or after a deletion ([KeyValue#isDeletion]).
   KeyTree with(KeyValue pair) {
     KeyTree root = changed(pair);
@@ -138,9 +170,12 @@ final class KeyTree {
     if (pair.isDeletion()) {
       return at < 0 ? this : new KeyTree(index.without(at), spliced(at, 1), size - 1);
     }
-    return at >= 0
-        ? new KeyTree(index, spliced(at, 1, pair), size)
-        : new KeyTree(index.with(-at - 1, pair.key()), spliced(-at - 1, 0, pair), size + 1);
+    if (at < 0) {
+      return new KeyTree(index.with(-at - 1, pair.key()), spliced(-at - 1, 0, pair), size + 1);
+    }
+    Object[] copy = slots.clone();
+    copy[at] = pair;
+    return new KeyTree(index, copy, size);
   }
 
   /// A copy of the slots, with others in place of `count` of them.

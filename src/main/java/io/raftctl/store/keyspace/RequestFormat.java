@@ -8,6 +8,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A request as a command of the log. [FieldFormat] has the common parts.
 ///
@@ -45,6 +48,9 @@ public final class RequestFormat {
   private static final byte SETTINGS = 9;
   private static final byte ALARM = 10;
 
+  /// The position of the first byte of the key in a put.
+  private static final int PUT_KEY_AT = 7;
+
   /// The deepest nesting of transactions. Each level needs some stack of the applying thread.
   static final int DEPTH_MAX = 128;
 
@@ -56,7 +62,8 @@ public final class RequestFormat {
   }
 
   public static byte[] encode(Request request) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int expected = request instanceof Request.Put it ? it.key().length() + it.value().length() : 0;
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(expected + 32);
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeByte(0);
       out.writeByte(VERSION);
@@ -180,6 +187,17 @@ public final class RequestFormat {
   /// Whether a request may be done in steps ([LongDeletion]). The first bytes show this.
   public static boolean mayNeedSteps(byte[] command) {
     return kind(command) == DELETE || kind(command) == REVOKE;
+  }
+
+  /// The key of a put, without decoding the rest; null for any other command.
+  public static @Nullable Bytes keyOfPut(byte[] command) {
+    if (kind(command) != PUT || command.length < PUT_KEY_AT) {
+      return null;
+    }
+    int length = ByteBuffer.wrap(command).getInt(PUT_KEY_AT - Integer.BYTES);
+    return length < 0 || length > command.length - PUT_KEY_AT
+        ? null
+        : Bytes.wrap(Arrays.copyOfRange(command, PUT_KEY_AT, PUT_KEY_AT + length));
   }
 
   private static byte kind(byte[] command) {

@@ -55,6 +55,7 @@ class KeyTreeTest {
         model.remove(key);
         tree = tree.with(KeyValue.deleted(key, step));
       }
+      var _ = tree.prefetch(List.of(key, key(random))); // It takes any key in any tree.
       assertThat(tree.get(key)).isSameAs(model.get(key));
       assertThat(tree.size()).isEqualTo(model.size());
       sizeMax = Math.max(sizeMax, tree.size());
