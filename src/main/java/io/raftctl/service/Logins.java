@@ -39,8 +39,15 @@ public final class Logins {
   private final Lifetime lifetime;
   private final LongSupplier clockMillis;
 
-  /// The time at which this node has last seen each signature. Guarded by this object.
-  private final LinkedHashMap<String, Long> usedMillis = new LinkedHashMap<>();
+  /// A token whose signature is checked.
+  ///
+  /// @param key the key that has signed it
+  /// @param password the checksum of the password's hash
+  /// @param sinceMillis the time from which its lifetime counts
+  private record Login(String key, String name, String password, long sinceMillis) {}
+
+  /// The tokens that this node has accepted, the last one at the end. Guarded by this object.
+  private final LinkedHashMap<String, Login> used = new LinkedHashMap<>();
 
   public Logins(Lifetime lifetime, LongSupplier clockMillis) {
     this.lifetime = lifetime;
@@ -63,7 +70,29 @@ public final class Logins {
   ///
   /// @param isNew whether a request begins. A running stream outlasts the lifetime of its token,
   ///   and a new password
-  @Nullable String userOf(UserTable users, String token, boolean isNew) {
+  synchronized @Nullable String userOf(UserTable users, String token, boolean isNew) {
+    Login known = used.get(token);
+    Login login = known != null && known.key.equals(users.loginKey()) ? known : read(users, token);
+    if (login == null || !isNew) {
+      return login == null ? null : login.name;
+    }
+    UserTable.User user = users.users().get(login.name);
+    long now = clockMillis.getAsLong();
+    if (user == null
+        || !checksum(user.hash()).equals(login.password)
+        || now - login.sinceMillis > lifetime.time.toMillis()) {
+      return null;
+    }
+    long since = lifetime.beginsAtEachUse ? Math.max(now, login.sinceMillis) : login.sinceMillis;
+    used.putLast(token, new Login(login.key, login.name, login.password, since));
+    if (used.size() > USED_MAX) {
+      used.pollFirstEntry();
+    }
+    return login.name;
+  }
+
+  /// Null if the token has no valid signature.
+  private static @Nullable Login read(UserTable users, String token) {
     Matcher parts = TOKEN.matcher(token);
     if (!parts.matches()
         || users.loginKey().isEmpty()
@@ -71,33 +100,12 @@ public final class Logins {
       return null;
     }
     String name = new String(HexFormat.of().parseHex(parts.group("name")), UTF_8);
-    UserTable.User user = users.users().get(name);
-    if (!isNew) {
-      return name;
-    }
-    boolean isCurrent =
-        user != null
-            && checksum(user.hash()).equals(parts.group("password"))
-            && use(parts.group("signature"), Long.parseLong(parts.group("time")));
-    return isCurrent ? name : null;
+    long issuedMillis = Long.parseLong(parts.group("time"));
+    return new Login(users.loginKey(), name, parts.group("password"), issuedMillis);
   }
 
   /// Compares secrets in a time that does not show where they differ.
   static boolean areEqual(@Nullable String secret, String sent) {
     return secret != null && MessageDigest.isEqual(secret.getBytes(UTF_8), sent.getBytes(UTF_8));
-  }
-
-  /// @return whether the token has not expired
-  private synchronized boolean use(String signature, long issuedMillis) {
-    long now = clockMillis.getAsLong();
-    long usedAt = lifetime.beginsAtEachUse ? usedMillis.getOrDefault(signature, 0L) : 0;
-    if (now - Math.max(issuedMillis, usedAt) > lifetime.time.toMillis()) {
-      return false;
-    }
-    usedMillis.putLast(signature, now);
-    if (usedMillis.size() > USED_MAX) {
-      usedMillis.pollFirstEntry();
-    }
-    return true;
   }
 }

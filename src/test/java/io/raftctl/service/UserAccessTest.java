@@ -141,6 +141,16 @@ class UserAccessTest {
   }
 
   @Test
+  void newKeyEndsALoginThatTheNodeHasAccepted() {
+    Credentials ann = with(token("ann"));
+    assertThat(maySubmit(ann, "put app/a 1")).isTrue();
+    change(new UserChange(UserChange.Kind.AUTH_DISABLE, "", ""));
+    change(new UserChange(UserChange.Kind.AUTH_ENABLE, "", "another key"));
+
+    assertThatThrownBy(() -> plain.check(ann, ClientRole.READ)).hasMessage("invalid auth token");
+  }
+
+  @Test
   void newPasswordEndsALoginButNotItsStreams() {
     String ann = token("ann");
     Credentials changed = with(ann.replace(".616e6e.", ".726f6f74."));
