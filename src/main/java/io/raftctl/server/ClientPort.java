@@ -9,6 +9,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcCalls;
+import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.server.connection.GuardedService;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
@@ -48,8 +49,7 @@ final class ClientPort implements AutoCloseable {
       throws IOException {
     InetSocketAddress resolved =
         new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-    PortSniffer connections =
-        new PortSniffer(routes, tls, all, GuardedService.lastingPaths(offered));
+    PortSniffer connections = new PortSniffer(routes, tls, all, GrpcMethods.of(offered));
     Server server =
         NettyServerBuilder.forAddress(resolved)
             .bossEventLoopGroup(io.group())

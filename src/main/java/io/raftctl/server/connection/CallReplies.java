@@ -13,8 +13,8 @@ import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
-import java.util.ArrayList;
-import java.util.List;
+import io.raftctl.transport.grpc.FrameWriter;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The replies of one call of gRPC, in their order. None is encoded before it has its memory.
 ///
-/// gRPC would encode a whole message at once, so it gets only the short ones. A long one goes into
-/// the stream of HTTP/2 directly, piece by piece.
+/// The messages go into the stream of HTTP/2 directly: a short one at once, and a long one piece by
+/// piece. gRPC writes only the headers and the status.
 ///
 /// The service calls the methods of [ServerCall] on any thread. They only queue their work for the
 /// thread that serves the connection.
@@ -44,7 +44,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final MethodDescriptor<Q, A> method;
   private final Context context = Context.current();
 
-  /// The headers, the messages and the [End] that gRPC has not got yet.
+  /// The headers, the messages and the [End] that are not written yet.
   private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
 
   private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -56,10 +56,9 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   private Runnable onReady = () -> {};
 
-  /// The memory of the short messages that gRPC has got and not sent, and their size.
-  private final List<Hold> held = new ArrayList<>(1);
+  /// The memory of the short messages that are written and not sent.
+  private final Queue<Hold> held = new ArrayDeque<>(1);
 
-  private long heldBytes;
   private int heldSince;
 
   /// The memory for the first message of the queue, if it was not free at once.
@@ -77,9 +76,6 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     this.method = method;
     this.call = call;
     call.replies = this;
-    if (isStream()) {
-      grpc.setOnReadyThreshold(1); // Then gRPC reports each time that it has sent everything.
-    }
   }
 
   /// @param action tells the service that the stream takes replies again
@@ -176,12 +172,13 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
           queue.remove();
           delegate().close(status, trailers);
         }
+        case Object _ when call.awaitsHeaders() -> {
+          execute(this::sendQueued); // gRPC has queued a task for the headers.
+          return;
+        }
         case Message message when message.getSerializedSize() <= Budget.SMALL_BYTES ->
             sendShort(message);
         default -> {
-          if (!isAfterGrpc()) {
-            return;
-          }
           Object next = queue.remove();
           sendLong(next instanceof Message message ? LazyMessage.of(message) : (LazyMessage) next);
         }
@@ -199,13 +196,25 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     if (isWaiting) {
       return;
     }
-    if (awaited != null) {
+    Hold hold = awaited;
+    awaited = null;
+    if (hold != null) {
       heldSince = held.isEmpty() ? call.connection().second() : heldSince;
-      held.add(awaited);
-      awaited = null;
+      held.add(hold);
     }
-    heldBytes += bytes;
-    delegate().sendMessage((A) queue.remove());
+    if (call.isDirect()) {
+      delegate().sendMessage((A) queue.remove());
+    } else {
+      var _ = call.write((Message) queue.remove()).addListener(_ -> sentShort(bytes));
+    }
+  }
+
+  private void sentShort(int bytes) {
+    if (!held.isEmpty()) {
+      held.remove().close();
+      heldSince = call.connection().second();
+    }
+    sent(bytes);
   }
 
   private void granted() {
@@ -213,32 +222,10 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     sendQueued();
   }
 
-  /// gRPC has sent all that it got.
-  void grpcIsReady() {
-    held.forEach(Hold::close);
-    held.clear();
-    long bytes = heldBytes;
-    heldBytes = 0;
-    sent(bytes);
-    sendQueued();
-  }
-
   private void sent(long bytes) {
-    long left = unsentBytes.addAndGet(-bytes);
-    // With 0 bytes, the call has just begun.
-    if ((bytes == 0 || left + bytes >= UNSENT_BYTES_MAX) && isReady()) {
+    if (unsentBytes.getAndAdd(-bytes) >= UNSENT_BYTES_MAX && isReady()) {
       onReady.run();
     }
-  }
-
-  /// Whether gRPC has written all that it got, which a long message must not overtake. If not,
-  /// [#sendQueued] runs again later.
-  private boolean isAfterGrpc() {
-    if (!call.hasSentHeaders()) {
-      execute(this::sendQueued); // gRPC has queued a task for them.
-      return false;
-    }
-    return heldBytes == 0;
   }
 
   private void sendLong(LazyMessage message) {
@@ -263,7 +250,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     LongReply(LazyMessage message) {
       this.length = (int) message.length();
       this.reader = message.reader();
-      this.left = GrpcCalls.PREFIX_BYTES + message.length();
+      this.left = FrameWriter.PREFIX_BYTES + message.length();
     }
 
     @Override

@@ -2,12 +2,15 @@ package io.raftctl.server.connection;
 
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -15,6 +18,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
 import io.raftctl.api.ErrorCode;
@@ -24,6 +28,7 @@ import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
 import io.raftctl.transport.grpc.Channels;
+import io.raftctl.transport.grpc.FrameWriter;
 import io.raftctl.transport.grpc.NodeRefusal;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.util.ArrayDeque;
@@ -31,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +58,6 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
   /// The estimated memory of a message that waits for the service, without its content.
   private static final int MESSAGE_BYTES = 64;
 
-  /// Each message begins with a flag for compression and with its length.
-  static final int PREFIX_BYTES = 5;
-
   private static final String PEERS = "/raftctl.v1.Peer/";
   private static final String RELAY = "/raftctl.v1.Relay/";
   private static final AsciiString PASSED_ON = AsciiString.of("raftctl-passed-on");
@@ -78,7 +79,9 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
   private final Http2ConnectionHandler handler;
   private final Http2Connection http2;
   private final Http2Connection.PropertyKey key;
-  private final Set<String> lasting;
+  private final GrpcMethods methods;
+  private final Attributes attributes;
+  private @Nullable ReplyFrames frames;
   private final @Nullable SSLSession session;
   private @Nullable Boolean isNode;
 
@@ -90,19 +93,24 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
   /// Begins to look at the frames that arrive at this handler of gRPC.
   ///
-  /// @param lasting the paths of the methods whose calls may stay open for long
   /// @param session null for plain text
   public GrpcCalls(
       Connection connection,
       Http2ConnectionHandler handler,
-      Set<String> lasting,
+      GrpcMethods methods,
       @Nullable SSLSession session) {
     super(handler.decoder().frameListener());
     this.connection = connection;
     this.handler = handler;
     this.http2 = handler.connection();
     this.key = http2.newKey();
-    this.lasting = lasting;
+    this.methods = methods;
+    this.attributes =
+        Attributes.newBuilder()
+            .set(KEY, this)
+            .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session)
+            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.channel.remoteAddress())
+            .build();
     this.session = session;
     handler.decoder().frameListener(this);
     http2.addListener(new Streams());
@@ -140,23 +148,36 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     }
     if (path.startsWith(PEERS) && isNode()) {
       widenWindows(stream);
-    } else if (stream.getProperty(key) == null) {
-      Call call = new Call(ctx, stream, lasting.contains(path));
+    } else if (stream.getProperty(key) instanceof Call call) {
+      call.beginInGrpc();
+    } else {
+      Call call = new Call(ctx, stream, methods.lasting().contains(path));
       stream.setProperty(key, call);
       call.isPassedOn = isOfMember;
-      Status refusal = call.admit(path, headers);
-      if (refusal != null) {
-        call.end(refusal);
-        return;
-      }
-      call.isReceiving = !isLast && !call.lasts;
-      starting = call;
+      call.begin(path, headers, isLast);
+      return;
     }
-    try {
-      super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, isLast);
-    } finally {
-      starting = null;
+    super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, isLast);
+  }
+
+  private ReplyFrames frames(ChannelHandlerContext ctx) {
+    if (frames == null) {
+      frames = new ReplyFrames(handler, ctx);
     }
+    return frames;
+  }
+
+  @Override
+  public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+      throws Http2Exception {
+    frames(ctx).messages.useEncoderOnce();
+    super.onSettingsRead(ctx, settings);
+  }
+
+  @Override
+  public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+    frames(ctx).messages.useEncoderOnce();
+    super.onPingRead(ctx, data);
   }
 
   /// Without TLS, every client may act as a node.
@@ -183,9 +204,13 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean isLast)
       throws Http2Exception {
     Call call = http2.stream(id).getProperty(key);
+    int bytes = data.readableBytes() + padding;
     if (call != null && !call.receive(data, isLast)) {
       call.end(call.hasDelivered ? INTERRUPTED : NO_MEMORY);
-      return data.readableBytes() + padding;
+      return bytes;
+    }
+    if (call != null && call.beginDirectly(data, isLast)) {
+      return bytes;
     }
     return super.onDataRead(ctx, id, data, padding, isLast);
   }
@@ -282,6 +307,12 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     private boolean isCompressed;
     private boolean hasDelivered;
 
+    /// The headers, until the first data show whether gRPC has to serve the call.
+    private @Nullable Http2Headers undecided;
+
+    private @Nullable ServerMethodDefinition<Object, ?> directMethod;
+    private @Nullable DirectCall<?> direct;
+
     Call(ChannelHandlerContext ctx, Http2Stream stream, boolean lasts) {
       this.ctx = ctx;
       this.stream = stream;
@@ -292,8 +323,62 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       return connection;
     }
 
-    boolean hasSentHeaders() {
-      return stream.isHeadersSent();
+    /// Whether gRPC has still to write the headers of the reply.
+    boolean awaitsHeaders() {
+      return direct == null && !stream.isHeadersSent();
+    }
+
+    private void begin(String path, Http2Headers headers, boolean isLast) throws Http2Exception {
+      Status refusal = admit(path, headers);
+      if (refusal != null) {
+        end(refusal);
+        return;
+      }
+      isReceiving = !isLast && !lasts;
+      directMethod = methods.direct().get(path);
+      if (directMethod == null || isLast) {
+        passHeaders(headers, isLast);
+      } else {
+        undecided = headers;
+      }
+    }
+
+    /// Begins a call that has waited for its first data.
+    ///
+    /// @return false if gRPC has to get the data
+    private boolean beginDirectly(ByteBuf data, boolean isLast) throws Http2Exception {
+      Metadata headers =
+          undecided != null && isLast && DirectCall.isWholeMessage(data)
+              ? DirectCall.metadata(undecided)
+              : null;
+      if (headers == null || directMethod == null) {
+        beginInGrpc();
+        return false;
+      }
+      undecided = null;
+      direct = new DirectCall<>(directMethod, attributes, frames(ctx), stream);
+      starting = this;
+      direct.start(headers, data);
+      starting = null;
+      return true;
+    }
+
+    private void beginInGrpc() throws Http2Exception {
+      Http2Headers headers = undecided;
+      undecided = null;
+      if (headers != null) {
+        passHeaders(headers, false);
+      }
+    }
+
+    private void passHeaders(Http2Headers headers, boolean isLast) throws Http2Exception {
+      short weight = Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT;
+      starting = this;
+      try {
+        listener.onHeadersRead(ctx, stream.id(), headers, 0, weight, false, 0, isLast);
+      } finally {
+        starting = null;
+      }
     }
 
     boolean isProbe() {
@@ -328,7 +413,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
           at += count;
         } else {
           prefix = prefix << 8 | data.getUnsignedByte(at++);
-          if (++prefixBytes == PREFIX_BYTES && !beginMessage()) {
+          if (++prefixBytes == FrameWriter.PREFIX_BYTES && !beginMessage()) {
             return false;
           }
         }
@@ -377,14 +462,26 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
 
     /// The bytes that the client takes now.
     int window() {
-      var windows = handler.encoder().flowController();
-      return Math.min(windows.windowSize(stream), windows.windowSize(http2.connectionStream()));
+      return frames(ctx).messages.window(stream);
+    }
+
+    /// Whether the call writes its only message together with its status.
+    boolean isDirect() {
+      return direct != null;
+    }
+
+    /// Sends a short message, past gRPC.
+    ChannelFuture write(Message message) {
+      FrameWriter writer = frames(ctx).messages;
+      ChannelFuture written = writer.write(stream, FrameWriter.encode(message));
+      writer.flushSoon();
+      return written;
     }
 
     /// Sends a part of a message, past gRPC.
     ChannelFuture write(ByteBuf piece) {
-      ChannelFuture written =
-          handler.encoder().writeData(ctx, stream.id(), piece, 0, false, ctx.newPromise());
+      frames(ctx).begin(stream);
+      ChannelFuture written = frames(ctx).messages.writePiece(stream, piece);
       handler.flush(ctx);
       return written;
     }
@@ -397,6 +494,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       // A status cannot overtake the rest of a reply. Clients resume a stream after this reset.
       boolean canExplain =
           stream.state().localSideOpen()
+              && !stream.isTrailersSent()
               && !handler.encoder().flowController().hasFlowControlled(stream)
               && (replies == null || !replies.isInMessage());
       try {
@@ -405,25 +503,18 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
         handler.onError(ctx, false, e);
       }
       if (canExplain) {
-        handler
-            .encoder()
-            .writeHeaders(ctx, stream.id(), trailers(status), 0, true, ctx.newPromise());
+        frames(ctx).writeStatus(stream, status, trailers(status));
       }
       reset(canExplain ? Http2Error.NO_ERROR : Http2Error.INTERNAL_ERROR);
     }
 
-    private Http2Headers trailers(Status status) {
-      Http2Headers trailers = new DefaultHttp2Headers();
-      if (!stream.isHeadersSent()) {
-        trailers.status("200").set("content-type", "application/grpc");
-      }
+    private Metadata trailers(Status status) {
+      Metadata trailers = new Metadata();
       if (isPassedOn && status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
         // The other node learns that nothing was done, and so repeats even a write.
-        trailers.set(NodeRefusal.CODE_HEADER, ErrorCode.UNAVAILABLE.text());
+        trailers.put(NodeRefusal.CODE, ErrorCode.UNAVAILABLE.text());
       }
-      return trailers
-          .setInt("grpc-status", status.getCode().value())
-          .set("grpc-message", String.valueOf(status.getDescription()));
+      return trailers;
     }
 
     private void reset(Http2Error error) {
@@ -444,6 +535,9 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
       messages.clear();
       if (replies != null) {
         replies.release();
+      }
+      if (direct != null) {
+        direct.release();
       }
     }
   }

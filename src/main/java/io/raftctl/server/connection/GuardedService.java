@@ -18,8 +18,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a service of gRPC to the [GrpcCalls] of its clients, and protects it.
@@ -35,23 +33,7 @@ public final class GuardedService {
   /// More parts than any batch of commands or any message of a peer has.
   private static final int PARTS_MAX = 100_000;
 
-  /// These methods have one reply, but wait for other clients.
-  private static final Set<String> WAITING =
-      Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
-
   private GuardedService() {}
-
-  /// The paths of the methods whose calls may stay open for long.
-  public static Set<String> lastingPaths(List<ServerServiceDefinition> services) {
-    return services.stream()
-        .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
-        .filter(
-            method ->
-                method.getType() != MethodType.UNARY
-                    || WAITING.contains(method.getFullMethodName()))
-        .map(method -> "/" + method.getFullMethodName())
-        .collect(Collectors.toUnmodifiableSet());
-  }
 
   /// The same service for a server that runs its calls on the thread of their connection.
   public static ServerServiceDefinition of(ServerServiceDefinition given) {
@@ -75,8 +57,7 @@ public final class GuardedService {
   /// Takes the place of a message that cannot be read.
   private record Unreadable(String why) {}
 
-  private static <Q, A> ServerMethodDefinition<Object, A> guarded(
-      ServerMethodDefinition<Q, A> method) {
+  static <Q, A> ServerMethodDefinition<Object, A> guarded(ServerMethodDefinition<Q, A> method) {
     MethodDescriptor<Q, A> known = method.getMethodDescriptor();
     // gRPC holds back the headers of a call with one reply until it has that reply, and it never
     // gets a long one. On the wire, the two types are the same.
@@ -191,9 +172,7 @@ public final class GuardedService {
 
     @Override
     public void onReady() {
-      if (replies != null) {
-        replies.grpcIsReady();
-      } else if (!refused) {
+      if (!refused) {
         served.onReady();
       }
     }

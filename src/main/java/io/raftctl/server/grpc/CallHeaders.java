@@ -2,8 +2,6 @@ package io.raftctl.server.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -44,6 +42,7 @@ public final class CallHeaders {
   private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
   private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
   private static final Metadata.Key<String> API_VERSION = text("client-api-version");
+  private static final Metadata.Key<String> TIMEOUT = text("grpc-timeout");
   private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
   private static final Metadata.Key<byte[]> PREFIX =
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -92,9 +91,7 @@ public final class CallHeaders {
       return admitted;
     }
     Caller caller = admitted.withWriteId(writeId(headers));
-    Deadline deadline = Context.current().getDeadline();
-    long leftNanos =
-        deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    long leftNanos = timeoutNanos(headers.get(TIMEOUT));
     if (leftNanos < caller.timeout().toNanos()) {
       caller = caller.withTimeout(Duration.ofNanos(leftNanos));
     }
@@ -103,6 +100,20 @@ public final class CallHeaders {
     }
     byte[] prefix = headers.get(PREFIX);
     return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
+  }
+
+  /// @param timeout a number and the letter of its unit, as gRPC's protocol defines them
+  /// @return `Long.MAX_VALUE` if the client has set no valid timeout
+  static long timeoutNanos(@Nullable String timeout) {
+    int digits = timeout == null ? 0 : timeout.length() - 1;
+    int unit = timeout == null || digits < 1 ? -1 : "numSMH".indexOf(timeout.charAt(digits));
+    try {
+      return unit < 0
+          ? Long.MAX_VALUE
+          : TimeUnit.values()[unit].toNanos(Long.parseUnsignedLong(timeout, 0, digits, 10));
+    } catch (NumberFormatException e) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /// The headers with which a node calls another one.

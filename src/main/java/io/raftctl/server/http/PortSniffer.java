@@ -22,10 +22,10 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcCalls;
+import io.raftctl.server.connection.GrpcMethods;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// A connection of gRPC begins with the preface of HTTP/2, one of HTTP/1.1 with the capital letters
 /// of the method. Other connections are closed without an answer. So are connections that send
 /// nothing in time.
-///
-/// Only this file uses classes of gRPC that are named Internal.
 public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -49,24 +47,23 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
   private final Routes routes;
   private final PortTls tls;
   private final Connections connections;
-  private final Set<String> lasting;
+  private final GrpcMethods methods;
   private final Duration firstBytesMax;
 
-  /// @param lasting the paths of the methods of gRPC whose calls may stay open for long
-  public PortSniffer(Routes routes, PortTls tls, Connections connections, Set<String> lasting) {
-    this(routes, tls, connections, lasting, FIRST_BYTES_MAX);
+  public PortSniffer(Routes routes, PortTls tls, Connections connections, GrpcMethods methods) {
+    this(routes, tls, connections, methods, FIRST_BYTES_MAX);
   }
 
   PortSniffer(
       Routes routes,
       PortTls tls,
       Connections connections,
-      Set<String> lasting,
+      GrpcMethods methods,
       Duration firstBytesMax) {
     this.routes = routes;
     this.tls = tls;
     this.connections = connections;
-    this.lasting = lasting;
+    this.methods = methods;
     this.firstBytesMax = firstBytesMax;
   }
 
@@ -179,7 +176,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
 
     private void becomeGrpc(ChannelHandlerContext ctx) {
       SSLSession session = PortTls.session(ctx.pipeline());
-      GrpcCalls calls = new GrpcCalls(requireNonNull(connection), grpcHandler, lasting, session);
+      GrpcCalls calls = new GrpcCalls(requireNonNull(connection), grpcHandler, methods, session);
       ctx.pipeline().addAfter(ctx.name(), null, grpc.newHandler(grpcHandler));
       if (start != null) {
         Attributes.Builder known =

@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.ProxyDetector;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.raftctl.api.Address;
@@ -12,6 +13,7 @@ import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 
 /// Opens channels from one node to another.
@@ -61,9 +63,20 @@ public final class Channels {
   /// Opens a channel without waiting, with TLS if this process has an identity. Its callbacks run
   /// on the given thread.
   public static ManagedChannel open(IoThread io, InetSocketAddress address) {
+    return open(io, address, _ -> {});
+  }
+
+  /// @param sockets takes each socket of the channel before it is connected
+  static ManagedChannel open(IoThread io, InetSocketAddress address, Consumer<Channel> sockets) {
     return ChannelBuilders.to(address)
         .eventLoopGroup(io.group())
-        .channelType(NioSocketChannel.class, InetSocketAddress.class)
+        .channelFactory(
+            () -> {
+              Channel socket = new NioSocketChannel();
+              sockets.accept(socket);
+              return socket;
+            },
+            InetSocketAddress.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS_MAX)
         .directExecutor()
         .disableRetry()

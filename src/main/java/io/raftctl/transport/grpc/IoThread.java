@@ -19,7 +19,7 @@ public final class IoThread implements AutoCloseable {
     // thread needs one arena, and small chunks keep an idle node small.
     setDefault("io.netty.allocator.numDirectArenas", "1");
     setDefault("io.netty.allocator.numHeapArenas", "1");
-    setDefault("io.netty.allocator.maxOrder", "3");
+    setDefault("io.netty.allocator.maxOrder", "6");
     setDefault("io.netty.leakDetection.level", "disabled");
     // A name that could not be resolved may be available a moment later, when its container has
     // started.

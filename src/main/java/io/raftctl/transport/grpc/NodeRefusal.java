@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// If a proxy or a web server answers in place of a node, gRPC converts the HTTP status to one of
 /// its own codes. Without the mark, HTTP status 403 would look like the refusal of a removed node.
 public final class NodeRefusal {
-  public static final String CODE_HEADER = "raftctl-code";
-
-  private static final Metadata.Key<String> CODE =
-      Metadata.Key.of(CODE_HEADER, Metadata.ASCII_STRING_MARSHALLER);
+  public static final Metadata.Key<String> CODE =
+      Metadata.Key.of("raftctl-code", Metadata.ASCII_STRING_MARSHALLER);
 
   private NodeRefusal() {}
 

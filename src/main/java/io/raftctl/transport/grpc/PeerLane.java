@@ -8,6 +8,8 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2Stream;
 import io.raftctl.api.Address;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
@@ -295,6 +297,11 @@ final class PeerLane {
     private @Nullable ClientCall<PeerBatch, Arrived> call;
     private @Nullable ClientCallStreamObserver<PeerBatch> requests;
 
+    private volatile @Nullable Channel socket;
+
+    /// Null until gRPC has opened the call. gRPC also reads its replies, and ends it.
+    private @Nullable FrameWriter writer;
+
     /// Whether a connection with a newer certificate is being opened.
     private boolean renewing;
 
@@ -317,7 +324,7 @@ final class PeerLane {
 
     Stream(InetSocketAddress address) {
       this.address = address;
-      this.channel = Channels.open(transport.io(), address);
+      this.channel = Channels.open(transport.io(), address, opened -> socket = opened);
     }
 
     @SuppressWarnings("CheckReturnValue") // The request side comes through beforeStart().
@@ -352,7 +359,11 @@ final class PeerLane {
       if (stream != this || requests == null) {
         return;
       }
-      while (requests.isReady()) {
+      if (writer == null && socket != null && requests.isReady()) {
+        writer = new FrameWriter(socket);
+      }
+      Http2Stream open = writer == null ? null : writer.lastStream();
+      while (writer != null && open != null && writer.isReady(open)) {
         stuckNanos = 0;
         PeerBatch.Builder batch = nextBatch();
         boolean silent = introduced && !isToAsk(IDLE_ASK_INTERVAL_NANOS);
@@ -368,10 +379,17 @@ final class PeerLane {
         }
         PeerBatch whole = asking(batch).build();
         transport.traffic().of(peer).sentBytes().add(whole.getSerializedSize());
-        requests.onNext(whole);
+        var _ = writer.write(open, FrameWriter.encode(whole)).addListener(_ -> sent());
+        writer.flush();
       }
       if (stuckNanos == 0 && !outbox.isEmpty()) {
         stuckNanos = System.nanoTime();
+      }
+    }
+
+    private void sent() {
+      if (!outbox.isEmpty()) {
+        wake();
       }
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
@@ -52,6 +54,12 @@ import java.util.logging.Logger;
 final class SmallPort implements AutoCloseable {
   static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
 
+  /// The description and the trailer with which a put of the key `refuse` ends.
+  static final String REASON = "100% of\n\u00e4";
+
+  static final Metadata.Key<byte[]> HINT =
+      Metadata.Key.of("hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
   /// gRPC warns of each stream that ends within a reply. The field keeps the level alive.
   private static final Logger GRPC = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
@@ -85,10 +93,7 @@ final class SmallPort implements AutoCloseable {
             .directExecutor()
             .protocolNegotiator(
                 new PortSniffer(
-                    new Pages(),
-                    PortTls.none(_ -> {}),
-                    connections,
-                    GuardedService.lastingPaths(services)))
+                    new Pages(), PortTls.none(_ -> {}), connections, GrpcMethods.of(services)))
             .addServices(services.stream().map(GuardedService::of).toList())
             .build()
             .start();
@@ -156,8 +161,17 @@ final class SmallPort implements AutoCloseable {
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> client) {
       puts.add(request);
-      if (!request.getKey().toStringUtf8().equals("wait")) {
-        client.onNext(PutResponse.getDefaultInstance());
+      String key = request.getKey().toStringUtf8();
+      if (key.equals("refuse")) {
+        Metadata trailers = new Metadata();
+        trailers.put(HINT, new byte[] {0, -1});
+        client.onError(Status.NOT_FOUND.withDescription(REASON).asException(trailers));
+      } else if (!key.equals("wait")) {
+        PutResponse.Builder reply = PutResponse.newBuilder();
+        if (request.getPrevKv()) {
+          reply.getPrevKvBuilder().setValue(request.getValue());
+        }
+        client.onNext(reply.build());
         client.onCompleted();
       }
     }

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ class PortSnifferTest {
                     routes,
                     PortTls.none(_ -> {}),
                     new Connections(new Budget(1 << 30), 10, io.group().next(), _ -> {}),
-                    Set.of(),
+                    GrpcMethods.of(List.of()),
                     firstBytesMax))
             .build()
             .start();

@@ -18,6 +18,7 @@ import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
+import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
@@ -36,7 +37,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -160,7 +160,7 @@ class RenewedCertificateTest {
                 new NoRoutes(),
                 tls,
                 new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
-                Set.of()))
+                GrpcMethods.of(List.of())))
         .addService(new Peer())
         .build()
         .start();

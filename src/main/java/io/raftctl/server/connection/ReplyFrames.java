@@ -1,0 +1,107 @@
+package io.raftctl.server.connection;
+
+import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.grpc.InternalMetadata;
+import io.grpc.InternalStatus;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.AsciiString;
+import io.raftctl.transport.grpc.FrameWriter;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the headers and the status of replies on one connection, past gRPC. The thread that
+/// serves the connection owns it.
+///
+/// A short reply has three frames: headers, the message and the status. They are written as one
+/// buffer, because Netty's encoder would need seven.
+@SuppressWarnings("FutureReturnValueIgnored") // A write that fails ends the connection.
+final class ReplyFrames {
+  /// `:status: 200` and the content type, in a form that leaves the table of HPACK unchanged (RFC
+  /// 7541, §6.1 and §6.2.2).
+  private static final byte[] HEADERS =
+      new AsciiString("\210\17\20\20application/grpc").toByteArray();
+
+  /// `grpc-status: 0` in the same form.
+  private static final byte[] STATUS_OK = new AsciiString("\0\13grpc-status\0010").toByteArray();
+
+  private final Http2ConnectionHandler handler;
+  private final ChannelHandlerContext ctx;
+  final FrameWriter messages;
+
+  ReplyFrames(Http2ConnectionHandler handler, ChannelHandlerContext ctx) {
+    this.handler = handler;
+    this.ctx = ctx;
+    this.messages = new FrameWriter(ctx.channel());
+  }
+
+  /// Writes the headers of a reply, unless they are written already.
+  void begin(Http2Stream stream) {
+    if (!stream.isHeadersSent()) {
+      handler.encoder().writeHeaders(ctx, stream.id(), headers(), 0, false, ctx.newPromise());
+    }
+  }
+
+  /// Ends a call.
+  ///
+  /// @param message the result of [FrameWriter#encode]; null if there is no message left to write
+  void finish(Http2Stream stream, byte @Nullable [] message, Status status, Metadata trailers) {
+    if (message == null) {
+      writeStatus(stream, status, trailers);
+    } else if (status.isOk() && messages.takesAtOnce(stream, message.length)) {
+      writeAtOnce(stream, message);
+    } else {
+      begin(stream);
+      messages.write(stream, message);
+      writeStatus(stream, status, trailers);
+    }
+    messages.flushSoon();
+  }
+
+  private void writeAtOnce(Http2Stream stream, byte[] message) {
+    int bytes = 3 * FRAME_HEADER_LENGTH + HEADERS.length + message.length + STATUS_OK.length;
+    ByteBuf frames = ctx.alloc().directBuffer(bytes);
+    addHeaders(frames, HEADERS, 0, stream);
+    messages.addFrames(frames, stream, message);
+    addHeaders(frames, STATUS_OK, Http2Flags.END_STREAM, stream);
+    handler.closeStreamLocal(stream, ctx.write(frames));
+  }
+
+  private static void addHeaders(ByteBuf to, byte[] block, int flags, Http2Stream stream) {
+    int allFlags = flags | Http2Flags.END_HEADERS;
+    FrameWriter.addFrameHeader(to, block.length, Http2FrameTypes.HEADERS, allFlags, stream);
+    to.writeBytes(block);
+    stream.headersSent(false);
+  }
+
+  private static Http2Headers headers() {
+    return new DefaultHttp2Headers().status("200").set("content-type", "application/grpc");
+  }
+
+  /// Writes the last frame of a call.
+  void writeStatus(Http2Stream stream, Status status, Metadata trailers) {
+    trailers.put(InternalStatus.CODE_KEY, status);
+    if (status.getDescription() != null) {
+      trailers.put(InternalStatus.MESSAGE_KEY, status.getDescription());
+    }
+    Http2Headers last = stream.isHeadersSent() ? new DefaultHttp2Headers() : headers();
+    byte[][] namesAndValues = InternalMetadata.serialize(trailers);
+    for (int at = 0; at < namesAndValues.length; at += 2) {
+      String name = new String(namesAndValues[at], US_ASCII);
+      byte[] value = namesAndValues[at + 1];
+      boolean isBinary = name.endsWith(Metadata.BINARY_HEADER_SUFFIX);
+      last.add(name, new AsciiString(isBinary ? Base64.getEncoder().encode(value) : value));
+    }
+    handler.encoder().writeHeaders(ctx, stream.id(), last, 0, true, ctx.newPromise());
+  }
+}

@@ -1,0 +1,150 @@
+package io.raftctl.transport.grpc;
+
+import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
+import static io.netty.handler.codec.http2.Http2CodecUtil.MAX_FRAME_SIZE_LOWER_BOUND;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes messages into the HTTP/2 of one connection, past gRPC. The thread that serves the
+/// connection owns it.
+///
+/// gRPC and Netty's encoder pass a message through two queues, and split it into many buffers. That
+/// costs more than sending it. So a message that the other side takes at once becomes a single
+/// buffer with all its frames. Other messages wait in the encoder.
+public final class FrameWriter {
+  /// Each message begins with a flag for compression and with its length.
+  public static final int PREFIX_BYTES = 5;
+
+  /// A longer message is not worth the copy into one buffer.
+  private static final int AT_ONCE_BYTES_MAX = 300 << 10;
+
+  private final Http2ConnectionHandler handler;
+  private final ChannelHandlerContext ctx;
+  private final Http2RemoteFlowController windows;
+  private boolean needsEncoder;
+  private boolean isFlushPlanned;
+
+  /// @param socket one that gRPC serves
+  public FrameWriter(Channel socket) {
+    this.ctx = socket.pipeline().context(Http2ConnectionHandler.class);
+    this.handler = (Http2ConnectionHandler) ctx.handler();
+    this.windows = handler.encoder().flowController();
+  }
+
+  /// The stream that this side has opened last; null if it is closed.
+  @Nullable Http2Stream lastStream() {
+    return handler.connection().stream(handler.connection().local().lastStreamCreated());
+  }
+
+  /// Makes the next message pass through the encoder. After new settings, the encoder may have to
+  /// announce the size of its table of headers. After a ping, the server of gRPC has to see a
+  /// reply, or it would close the connection because of too many pings.
+  public void useEncoderOnce() {
+    needsEncoder = true;
+  }
+
+  /// The bytes that the other side takes now.
+  public int window(Http2Stream stream) {
+    Http2Stream all = handler.connection().connectionStream();
+    return Math.min(windows.windowSize(stream), windows.windowSize(all));
+  }
+
+  /// Whether nothing holds back the earlier messages of a stream.
+  boolean isReady(Http2Stream stream) {
+    if (!ctx.channel().isWritable()) {
+      flush();
+    }
+    return stream.state().localSideOpen()
+        && ctx.channel().isWritable()
+        && !windows.hasFlowControlled(stream);
+  }
+
+  /// Whether [#addFrames] may take a message of this length now.
+  public boolean takesAtOnce(Http2Stream stream, int length) {
+    return !needsEncoder
+        && length <= AT_ONCE_BYTES_MAX
+        && isReady(stream)
+        && length <= window(stream);
+  }
+
+  /// The bytes of a message with its prefix.
+  public static byte[] encode(Message message) {
+    int length = message.getSerializedSize();
+    byte[] bytes = new byte[PREFIX_BYTES + length];
+    ByteBuffer.wrap(bytes).putInt(1, length);
+    try {
+      message.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, length));
+    } catch (IOException e) {
+      throw new AssertionError("the array has the computed size", e);
+    }
+    return bytes;
+  }
+
+  /// Writes the result of [#encode]. The headers of the stream must be written.
+  public ChannelFuture write(Http2Stream stream, byte[] message) {
+    if (!takesAtOnce(stream, message.length)) {
+      return writePiece(stream, Unpooled.wrappedBuffer(message));
+    }
+    int frames = Math.ceilDiv(message.length, MAX_FRAME_SIZE_LOWER_BOUND);
+    ByteBuf buffer = ctx.alloc().directBuffer(message.length + frames * FRAME_HEADER_LENGTH);
+    addFrames(buffer, stream, message);
+    return ctx.write(buffer);
+  }
+
+  /// Writes any part of a message through the encoder.
+  public ChannelFuture writePiece(Http2Stream stream, ByteBuf piece) {
+    needsEncoder = false;
+    return handler.encoder().writeData(ctx, stream.id(), piece, 0, false, ctx.newPromise());
+  }
+
+  /// Adds the frames of a message to a buffer, which the caller has to write at once.
+  public void addFrames(ByteBuf buffer, Http2Stream stream, byte[] message) {
+    for (int at = 0; at < message.length; at += MAX_FRAME_SIZE_LOWER_BOUND) {
+      int length = Math.min(MAX_FRAME_SIZE_LOWER_BOUND, message.length - at);
+      addFrameHeader(buffer, length, Http2FrameTypes.DATA, 0, stream);
+      buffer.writeBytes(message, at, length);
+    }
+    try {
+      windows.incrementWindowSize(handler.connection().connectionStream(), -message.length);
+      windows.incrementWindowSize(stream, -message.length);
+    } catch (Http2Exception e) {
+      throw new AssertionError("only a window that grows can overflow", e);
+    }
+  }
+
+  /// RFC 9113, §4.1.
+  public static void addFrameHeader(ByteBuf to, int length, byte type, int flags, Http2Stream of) {
+    to.writeInt(length << 8 | type).writeByte(flags).writeInt(of.id());
+  }
+
+  /// Sends the written messages after the tasks that wait now, so that they share a packet.
+  public void flushSoon() {
+    if (!isFlushPlanned) {
+      isFlushPlanned = true;
+      ctx.executor()
+          .execute(
+              () -> {
+                isFlushPlanned = false;
+                flush();
+              });
+    }
+  }
+
+  public void flush() {
+    handler.flush(ctx);
+  }
+}
