@@ -49,7 +49,7 @@ public final class KeyEventReader implements AutoCloseable {
     if (!watch.isDue()) {
       long reported = notifier.reportAll();
       if (!watch.isDue()) {
-        return new KeyWatch.Batch(Math.max(reported, watch.position()), List.of());
+        return new KeyWatch.Batch(Math.max(reported, watch.position()), List.of(), 0);
       }
     }
     return watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN);

@@ -33,6 +33,9 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// A watch that is more than this many revisions behind gets several revisions in each reply.
   private static final long LATE_REVISIONS = 1000;
 
+  /// The limit of a reply that joins new revisions. Longer replies take longer for each event.
+  private static final long JOINED_BYTES_MAX = 15 << 10;
+
   /// A revision for which [ChangeNotifier#keysFor] returns the newest keys.
   private static final long NEWEST = Long.MAX_VALUE;
 
@@ -53,6 +56,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// Whether the watch has read the history. One that begins after a compaction must not see the
   /// compacted events.
   private boolean hasRead;
+
+  private boolean joins;
 
   /// @param next the first revision to report
   /// @param now the newest revision
@@ -82,11 +87,20 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// Calls may come in any order: the watch reads on from the lowest revision.
   @Override
   public void changed(long revision) {
+    long known = firstChange.get();
+    if (known != 0 && known <= revision) {
+      return;
+    }
     long before =
         firstChange.getAndUpdate(first -> first == 0 ? revision : Math.min(first, revision));
     if (before == 0) {
       due.accept(this);
     }
+  }
+
+  /// @param joins whether a reply may contain several new revisions, up to [#JOINED_BYTES_MAX]
+  void setJoining(boolean joins) {
+    this.joins = joins;
   }
 
   /// Whether there may be events to read.
@@ -97,7 +111,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
   /// Events for one reply.
   ///
   /// @param revision the revision for the header: the client has all events up to it
-  public record Batch(long revision, List<KeyChange> events) {}
+  /// @param bytes the estimated size of the events
+  public record Batch(long revision, List<KeyChange> events, long bytes) {}
 
   /// The next events. If there are any, the watch is due again at once; otherwise after the next
   /// change.
@@ -133,6 +148,7 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     if (store.revision() - next > LATE_REVISIONS) {
       historyEnd = store.revision();
     }
+    long limit = next > historyEnd ? Math.min(bytesMax, JOINED_BYTES_MAX) : bytesMax;
     List<KeyChange> found = new ArrayList<>();
     long bytes = 0;
     int revisions = 0;
@@ -145,8 +161,8 @@ public final class KeyWatch implements ChangeNotifier.Listener {
       for (KeyChange event : events) {
         if (event.revision() >= next) {
           earlier = found.size();
-          if (earlier > 0 && (next > historyEnd || revisions == REPLY_REVISIONS_MAX)) {
-            return new Batch(next - 1, found);
+          if (earlier > 0 && ((next > historyEnd && !joins) || revisions == REPLY_REVISIONS_MAX)) {
+            return new Batch(next - 1, found, bytes);
           }
           next = event.revision() + 1;
         }
@@ -154,9 +170,9 @@ public final class KeyWatch implements ChangeNotifier.Listener {
           revisions += found.size() == earlier ? 1 : 0;
           found.add(event);
           bytes += bytes(event);
-          if (earlier > 0 && bytes > bytesMax) {
+          if (earlier > 0 && bytes > limit) {
             next = event.revision();
-            return new Batch(next - 1, found.subList(0, earlier));
+            return new Batch(next - 1, found.subList(0, earlier), bytes);
           }
         }
       }
@@ -165,7 +181,7 @@ public final class KeyWatch implements ChangeNotifier.Listener {
       }
     }
     boolean isLive = !found.isEmpty() && found.getLast().revision() > historyEnd;
-    return new Batch(isLive ? found.getLast().revision() : next - 1, found);
+    return new Batch(isLive ? found.getLast().revision() : next - 1, found, bytes);
   }
 
   private boolean concerns(KeyChange event) {

@@ -40,6 +40,15 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// The memory of a watch without its keys.
   private static final long WATCH_BYTES = 600;
 
+  /// The size of the replies that are sent without asking whether the client is still ready.
+  private static final long BURST_BYTES = 256 << 10;
+
+  private static final int SINGLE_REPLIES_MAX = 32;
+
+  /// After a turn with more replies than that, the next one waits so long for each of them, and 20
+  /// ms at most. More events then share each reply.
+  private static final Duration PAUSE_PER_REPLY = Duration.ofNanos(100_000);
+
   private final ReplicatedStore store;
   private final WatchStarts starts;
   private final ChangeNotifier notifier;
@@ -93,6 +102,13 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private long nextId;
 
   private boolean progressRequested;
+
+  /// Whether the last turn with events had more than the client took at once, or very many replies.
+  /// Like a slow client of etcd, the client then gets several revisions in each reply.
+  private boolean isBusy;
+
+  private Duration pause = Duration.ZERO;
+
   private boolean wasLoginRefused;
   private boolean ended;
 
@@ -115,7 +131,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     this.client = client;
     this.caller = caller;
     this.access = new WatchAccess(caller);
-    this.turns = new RepeatedTask(background, this::turn, () -> Duration.ZERO);
+    this.turns = new RepeatedTask(background, this::turn, () -> pause);
     this.onReported = turns::request;
   }
 
@@ -196,11 +212,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       boolean reports = progressRequested || reportsDue || compactionReportsDue.get();
       boolean forAll = reports && compactionReportsDue.getAndSet(false);
       long revision = reports ? notifier.reportAll() : 0;
-      for (KeyWatch watch = nextDue(); watch != null; watch = nextDue()) {
-        if (watches.get(watch.id()) == watch) {
-          sendEvents(watch);
-        }
-      }
+      sendDueEvents();
       if (reports && due.isEmpty() && client.isReady()) {
         reportProgress(revision, forAll);
       } else if (forAll) {
@@ -232,9 +244,24 @@ final class WatchStream implements RequestStream<WatchRequest> {
     return next != null && (next.newest == null || next.newest.isDone()) && client.isReady();
   }
 
-  /// The next watch that is due, if the client takes a reply.
-  private @Nullable KeyWatch nextDue() {
-    return client.isReady() ? due.poll() : null;
+  /// Sends a burst of replies each time that the client is ready. Waiting for the client after each
+  /// few replies would cost a switch between threads.
+  private void sendDueEvents() {
+    long bytesMax = replyBytesMax.getAsLong();
+    long burstBytes = 0;
+    int replies = 0;
+    while (!due.isEmpty() && (burstBytes > 0 || client.isReady())) {
+      KeyWatch watch = due.remove();
+      if (watches.get(watch.id()) == watch) {
+        watch.setJoining(isBusy || replies > SINGLE_REPLIES_MAX);
+        long bytes = sendEvents(watch, bytesMax);
+        replies += bytes > 0 ? 1 : 0;
+        burstBytes = burstBytes + bytes < Math.min(bytesMax, BURST_BYTES) ? burstBytes + bytes : 0;
+      }
+    }
+    boolean mayPause = replies > SINGLE_REPLIES_MAX && due.isEmpty();
+    pause = mayPause ? PAUSE_PER_REPLY.multipliedBy(Math.min(replies, 200)) : Duration.ZERO;
+    isBusy = !due.isEmpty() || replies > SINGLE_REPLIES_MAX || (isBusy && replies == 0);
   }
 
   private void end() {
@@ -345,20 +372,23 @@ final class WatchStream implements RequestStream<WatchRequest> {
     }
   }
 
-  private void sendEvents(KeyWatch watch) {
+  /// @return the estimated size of the events
+  private long sendEvents(KeyWatch watch, long bytesMax) {
     try {
-      KeyWatch.Batch batch = watch.read(notifier::keysFor, replyBytesMax.getAsLong());
+      KeyWatch.Batch batch = watch.read(notifier::keysFor, bytesMax);
       if (batch.events().isEmpty()) {
-        return;
+        return 0;
       }
       cancelRevoked(); // After the read, so that no event is newer than the permissions.
       if (watches.containsKey(watch.id())) {
         active.add(watch.id());
         send(watch, batch);
       }
+      return batch.bytes();
     } catch (StoreException compacted) {
       notifier.remove(watch.keys(), watch);
       cancelCompacted(watch);
+      return 0;
     }
   }
 

@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.stub.BlockingClientCall;
@@ -17,6 +18,7 @@ import io.raftctl.testing.LongRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,32 @@ class WatchServiceTest {
           .extracting(WatchResponse::getWatchId)
           .doesNotHaveDuplicates();
       stream.close();
+    }
+  }
+
+  @Test
+  void busyStreamGetsEachEventOnceWithSeveralRevisionsInAReply() {
+    try (RecordedWatches stream = new RecordedWatches(nodes.channels().getLast())) {
+      for (int i = 0; i < 50; i++) {
+        stream.create(prefix("busy").build());
+      }
+      var client = KVGrpc.newFutureStub(nodes.channels().getFirst());
+      PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("busy/k")).build();
+      List<Long> revisions =
+          IntStream.range(0, 200).mapToObj(_ -> client.put(put)).toList().stream()
+              .map(reply -> Futures.getUnchecked(reply).getHeader().getRevision())
+              .sorted()
+              .toList();
+      stream.awaitProgress(revisions.getLast());
+
+      for (long id = 0; id < 50; id++) {
+        long watch = id;
+        assertThat(stream.replies().stream().filter(reply -> reply.getWatchId() == watch))
+            .flatMap(WatchResponse::getEventsList)
+            .map(event -> event.getKv().getModRevision())
+            .isEqualTo(revisions);
+      }
+      assertThat(stream.replies()).anyMatch(reply -> reply.getEventsCount() > 1);
     }
   }
 
