@@ -88,6 +88,7 @@ final class TrainCacheCommand extends Subcommand {
           List.of("status", "--wach"));
 
   private static final int CLIENTS = 64;
+  private static final int WATCHERS = 8;
 
   /// With fewer requests of a protocol, the JVM would not recognize much of the code that nodes use
   /// most. More requests take longer and improve little.
@@ -137,8 +138,9 @@ final class TrainCacheCommand extends Subcommand {
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
         runCommands(endpoint, data);
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
-        putUnderLoad(both, false, requests);
-        putUnderLoad(both, true, requests);
+        putUnderLoad(both, false, 0, requests);
+        putUnderLoad(both, true, 0, requests);
+        putUnderLoad(both, true, WATCHERS, requests / 4);
       }
       TlsIdentity.useInProcess(identity);
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
@@ -148,11 +150,11 @@ final class TrainCacheCommand extends Subcommand {
   }
 
   /// @param isEtcd whether the clients speak etcd's protocol
-  private static void putUnderLoad(Endpoints nodes, boolean isEtcd, int requests)
+  private static void putUnderLoad(Endpoints nodes, boolean isEtcd, int watchers, int requests)
       throws InterruptedException {
     Duration round = Duration.ofSeconds(1);
     int keys = Math.min(requests, 2000);
-    Load load = new Load(isEtcd, CLIENTS, 1, keys, 16, 256, 10, 1, 0, Duration.ZERO, round);
+    Load load = new Load(isEtcd, CLIENTS, 1, keys, 16, 256, 10, 1, watchers, Duration.ZERO, round);
     Deadline deadline = Deadline.after(LOAD_TIME_MAX);
     for (long done = 0; done < requests && !deadline.isOver(); ) {
       try {
