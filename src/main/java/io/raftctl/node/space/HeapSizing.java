@@ -33,6 +33,12 @@ public final class HeapSizing {
   private final int markedPercent;
   private long collections;
 
+  /// The live data after the last marking, the most old data before it, and the most until now.
+  private long live;
+
+  private long peakBeforeMarking;
+  private long peak;
+
   /// The intervals since the last collections that a load has caused.
   private int quiet;
 
@@ -80,7 +86,15 @@ public final class HeapSizing {
       MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
       long atMarking =
           Math.max(old.getUsage().getUsed(), heap.getCommitted() * markedPercent / 100);
-      long wanted = wanted(old.getCollectionUsage().getUsed(), markedPercent);
+      peak = Math.max(peak, old.getUsage().getUsed());
+      if (old.getCollectionUsage().getUsed() != live) {
+        live = old.getCollectionUsage().getUsed();
+        peakBeforeMarking = peak;
+      }
+      // If the last marking found almost no garbage, the data grow, and the next one will find none
+      // either. A heap for the earlier data would be marked a second time at once.
+      boolean isGrowing = live > peakBeforeMarking / 8 * 7;
+      long wanted = wanted(isGrowing ? atMarking : live, markedPercent);
       keepFree(100 - 100 * atMarking / wanted);
     }
   }
