@@ -31,6 +31,7 @@ final class DirectCall<A> extends ServerCall<Object, A> {
   private static final AsciiString BINARY = AsciiString.of(Metadata.BINARY_HEADER_SUFFIX);
 
   private final ServerMethodDefinition<Object, A> method;
+  final Http2Headers headers;
   private final Attributes attributes;
   private final ReplyFrames frames;
   private final Http2Stream stream;
@@ -48,24 +49,26 @@ final class DirectCall<A> extends ServerCall<Object, A> {
   /// @param attributes those of the connection
   DirectCall(
       ServerMethodDefinition<Object, A> method,
+      Http2Headers headers,
       Attributes attributes,
       ReplyFrames frames,
       Http2Stream stream) {
     this.method = method;
+    this.headers = headers;
     this.attributes = attributes;
     this.frames = frames;
     this.stream = stream;
   }
 
   /// Whether the first data of a call are one whole message that is not compressed.
-  static boolean isWholeMessage(ByteBuf data) {
+  private static boolean isWholeMessage(ByteBuf data) {
     int length = data.readableBytes() - FrameWriter.PREFIX_BYTES;
     int start = data.readerIndex();
     return length >= 0 && data.getByte(start) == 0 && data.getInt(start + 1) == length;
   }
 
   /// The headers as a service takes them; null if gRPC has to check or decode them.
-  static @Nullable Metadata metadata(Http2Headers headers) {
+  private @Nullable Metadata metadata() {
     if (!POST.contentEquals(headers.method()) || !GRPC.contentEquals(headers.get(CONTENT_TYPE))) {
       return null;
     }
@@ -86,13 +89,21 @@ final class DirectCall<A> extends ServerCall<Object, A> {
     return text.isEntireArrayUsed() ? text.array() : text.toByteArray();
   }
 
-  /// Passes the request to the service.
-  void start(Metadata headers, ByteBuf data) {
-    Listener<Object> started = method.getServerCallHandler().startCall(this, headers);
+  /// Passes the request to the service, if this is the usual case.
+  ///
+  /// @param data the only data of the call
+  /// @return false if gRPC has to serve the call
+  boolean start(ByteBuf data) {
+    Metadata known = isWholeMessage(data) ? metadata() : null;
+    if (known == null) {
+      return false;
+    }
+    Listener<Object> started = method.getServerCallHandler().startCall(this, known);
     listener = started;
     Content message = new Content(data.skipBytes(FrameWriter.PREFIX_BYTES));
     started.onMessage(method.getMethodDescriptor().parseRequest(message));
     started.onHalfClose();
+    return true;
   }
 
   /// Tells the service that the stream is closed.

@@ -307,10 +307,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     private boolean isCompressed;
     private boolean hasDelivered;
 
-    /// The headers, until the first data show whether gRPC has to serve the call.
-    private @Nullable Http2Headers undecided;
-
-    private @Nullable ServerMethodDefinition<Object, ?> directMethod;
+    /// Null if gRPC serves the call. The first data decide that.
     private @Nullable DirectCall<?> direct;
 
     Call(ChannelHandlerContext ctx, Http2Stream stream, boolean lasts) {
@@ -335,38 +332,30 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
         return;
       }
       isReceiving = !isLast && !lasts;
-      directMethod = methods.direct().get(path);
-      if (directMethod == null || isLast) {
+      ServerMethodDefinition<Object, ?> method = methods.direct().get(path);
+      if (method == null || isLast) {
         passHeaders(headers, isLast);
       } else {
-        undecided = headers;
+        direct = new DirectCall<>(method, headers, attributes, frames(ctx), stream);
       }
     }
 
-    /// Begins a call that has waited for its first data.
-    ///
     /// @return false if gRPC has to get the data
     private boolean beginDirectly(ByteBuf data, boolean isLast) throws Http2Exception {
-      Metadata headers =
-          undecided != null && isLast && DirectCall.isWholeMessage(data)
-              ? DirectCall.metadata(undecided)
-              : null;
-      if (headers == null || directMethod == null) {
-        beginInGrpc();
-        return false;
-      }
-      undecided = null;
-      direct = new DirectCall<>(directMethod, attributes, frames(ctx), stream);
       starting = this;
-      direct.start(headers, data);
+      boolean hasBegun = direct != null && isLast && direct.start(data);
       starting = null;
-      return true;
+      if (!hasBegun) {
+        beginInGrpc();
+      }
+      return hasBegun;
     }
 
+    /// Passes the headers on, if the call has waited for its first data.
     private void beginInGrpc() throws Http2Exception {
-      Http2Headers headers = undecided;
-      undecided = null;
-      if (headers != null) {
+      if (direct != null) {
+        Http2Headers headers = direct.headers;
+        direct = null;
         passHeaders(headers, false);
       }
     }

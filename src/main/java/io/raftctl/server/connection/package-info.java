@@ -7,8 +7,9 @@
 ///                       both protocols send long replies through a PieceSender
 /// ```
 ///
-/// Read [Connections] first, then [GrpcCalls]. The thread that serves the sockets owns all state.
-/// The package knows no service and no route: it counts bytes, and looks at the names of methods.
+/// Read [Connections] first, then [GrpcCalls]. Most calls of clients become a [DirectCall]. The
+/// thread that serves the sockets owns all state. The package knows no service and no route: it
+/// counts bytes, and looks at the names of methods.
 @NullMarked
 package io.raftctl.server.connection;
 

@@ -1,6 +1,12 @@
 package io.raftctl.server.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -19,6 +25,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
 /// | `raftctl-user-bin` | the user of that client; empty if it has none |
 /// | `client-api-version` | the release of a client of etcd, such as `3.6` |
+/// | `grpc-timeout` | the time that the client waits |
 /// | `hasleader` | see [LeaderRequirement] |
 public final class CallHeaders {
   private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
@@ -48,6 +56,21 @@ public final class CallHeaders {
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<byte[]> USER =
       Metadata.Key.of("raftctl-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private static final Map<Character, TimeUnit> UNITS =
+      Map.of(
+          'n',
+          NANOSECONDS,
+          'u',
+          MICROSECONDS,
+          'm',
+          MILLISECONDS,
+          'S',
+          SECONDS,
+          'M',
+          MINUTES,
+          'H',
+          HOURS);
 
   private CallHeaders() {}
 
@@ -106,11 +129,11 @@ public final class CallHeaders {
   /// @return `Long.MAX_VALUE` if the client has set no valid timeout
   static long timeoutNanos(@Nullable String timeout) {
     int digits = timeout == null ? 0 : timeout.length() - 1;
-    int unit = timeout == null || digits < 1 ? -1 : "numSMH".indexOf(timeout.charAt(digits));
+    TimeUnit unit = timeout == null || digits < 1 ? null : UNITS.get(timeout.charAt(digits));
     try {
-      return unit < 0
+      return unit == null
           ? Long.MAX_VALUE
-          : TimeUnit.values()[unit].toNanos(Long.parseUnsignedLong(timeout, 0, digits, 10));
+          : unit.toNanos(Long.parseUnsignedLong(timeout, 0, digits, 10));
     } catch (NumberFormatException e) {
       return Long.MAX_VALUE;
     }
