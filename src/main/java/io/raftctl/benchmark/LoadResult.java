@@ -10,6 +10,7 @@ import java.util.List;
 /// @param longestGap the longest time between two answers on a connection during the measurement
 /// @param clientCpu the processor time of this process meanwhile
 /// @param nodesCpu the processor time of all nodes meanwhile; zero if unknown
+/// @param leaderCpu the part of it that the leader has used
 /// @param residentBytes the resident memory of each node at the end; empty if unknown
 public record LoadResult(
     Load load,
@@ -20,6 +21,7 @@ public record LoadResult(
     Duration longestGap,
     Duration clientCpu,
     Duration nodesCpu,
+    Duration leaderCpu,
     List<Long> residentBytes) {
   /// The number of successful requests in the measured time.
   public long done() {

@@ -30,6 +30,9 @@ public final class LoadRun {
   private final LoadProgress progress;
   private final Samples events = new Samples();
 
+  /// The node of `own` that leads at the start.
+  private String leader = "";
+
   /// @param own the cluster, if this process has started it and so knows its processes
   public LoadRun(Load load, @Nullable TemporaryCluster own) {
     this.load = load;
@@ -43,6 +46,7 @@ public final class LoadRun {
   /// @throws ClusterException if the cluster does not accept the first write
   public LoadResult run(Endpoints endpoints, Duration timeout)
       throws ClusterException, InterruptedException {
+    leader = own == null ? "" : own.awaitSettled().id();
     return load.isEtcd() ? runAsEtcd(endpoints, timeout) : runOnStreams(endpoints, timeout);
   }
 
@@ -140,6 +144,10 @@ public final class LoadRun {
     return own == null ? Duration.ZERO : own.cpuOfAll();
   }
 
+  private Duration leaderCpu() {
+    return own == null ? Duration.ZERO : own.cpu().getOrDefault(leader, Duration.ZERO);
+  }
+
   private LoadResult measure(List<Connection> connections) throws InterruptedException {
     List<ClosedLoop> loops = new ArrayList<>();
     int count = connections.size();
@@ -153,11 +161,13 @@ public final class LoadRun {
     Thread.sleep(load.warmUp());
     Duration clientCpu = CpuTime.ofThisProcess();
     Duration cpu = nodesCpu();
+    Duration leaderCpu = leaderCpu();
     long start = System.nanoTime();
     progress.measure();
     Thread.sleep(load.time());
     progress.end();
     Duration measured = Duration.ofNanos(System.nanoTime() - start);
+    leaderCpu = leaderCpu().minus(leaderCpu);
     cpu = nodesCpu().minus(cpu);
     clientCpu = CpuTime.ofThisProcess().minus(clientCpu);
 
@@ -172,6 +182,15 @@ public final class LoadRun {
       gap = Math.max(gap, loop.longestGapNanos());
     }
     return new LoadResult(
-        load, measured, writes, reads, events, Duration.ofNanos(gap), clientCpu, cpu, resident);
+        load,
+        measured,
+        writes,
+        reads,
+        events,
+        Duration.ofNanos(gap),
+        clientCpu,
+        cpu,
+        leaderCpu,
+        resident);
   }
 }

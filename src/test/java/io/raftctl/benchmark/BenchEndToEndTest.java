@@ -42,7 +42,9 @@ class BenchEndToEndTest {
     assertThat(json.getInt("unknown")).isZero();
     assertThat(json.getDouble("measuredSeconds")).isGreaterThanOrEqualTo(1);
     assertThat(json.getDouble("clientCpuMicrosPerRequest")).isPositive();
-    assertThat(json.getDouble("nodesCpuMicrosPerRequest")).isPositive();
+    assertThat(json.getDouble("leaderCpuMicrosPerRequest"))
+        .isPositive()
+        .isLessThanOrEqualTo(json.getDouble("nodesCpuMicrosPerRequest"));
     if (Files.isDirectory(Path.of("/proc/self"))) {
       assertThat(json.getArray("residentBytes"))
           .hasSize(3)

@@ -64,7 +64,8 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
       report.line(cpu);
     } else {
       double nodes = result.microsPerRequest(result.nodesCpu());
-      report.line(cpu + ", all nodes %.1f µs".formatted(nodes));
+      double leader = result.microsPerRequest(result.leaderCpu());
+      report.line(cpu + ", all nodes %.1f µs, the leader alone %.1f µs".formatted(nodes, leader));
       report.line(own.nodes() + " nodes, data on " + own.fileSystem() + memory(result));
     }
   }
@@ -115,6 +116,9 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         .and("longestGapMillis", BenchReport.millis(result.longestGap()))
         .and("clientCpuMicrosPerRequest", perRequest(result, result.clientCpu()))
         .and("nodesCpuMicrosPerRequest", own == null ? null : perRequest(result, result.nodesCpu()))
+        .and(
+            "leaderCpuMicrosPerRequest",
+            own == null ? null : perRequest(result, result.leaderCpu()))
         .and("residentBytes", result.residentBytes().isEmpty() ? null : result.residentBytes())
         .and("writes", json(result.writes(), result.measured()))
         .and("reads", json(result.reads(), result.measured()))

@@ -31,6 +31,7 @@ class LoadReportTest {
             Duration.ofNanos(12_345_678),
             Duration.ZERO,
             Duration.ZERO,
+            Duration.ZERO,
             List.of());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream data = new PrintStream(out, true, UTF_8);
