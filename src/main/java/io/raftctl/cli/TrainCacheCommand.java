@@ -140,7 +140,7 @@ final class TrainCacheCommand extends Subcommand {
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
         putUnderLoad(both, false, 0, requests);
         putUnderLoad(both, true, 0, requests);
-        putUnderLoad(both, true, WATCHERS, requests / 4);
+        putUnderLoad(both, true, WATCHERS, Math.ceilDiv(requests, 4));
       }
       TlsIdentity.useInProcess(identity);
       try (NodeServer _ = NodeServer.start(second, _ -> {})) {
