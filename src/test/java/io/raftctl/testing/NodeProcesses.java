@@ -110,7 +110,8 @@ public final class NodeProcesses {
 
   /// Sends these commands, one a line, over one connection.
   public ProcessRun submit(String lines) {
-    return run(new ByteArrayInputStream(lines.getBytes(UTF_8)), "submit", "-");
+    // The timeout includes loading gRPC into this process, which takes 5 s on a busy machine.
+    return run(new ByteArrayInputStream(lines.getBytes(UTF_8)), "submit", "--timeout=1m", "-");
   }
 
   private ProcessRun run(InputStream input, String... arguments) {
