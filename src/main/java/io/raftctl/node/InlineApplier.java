@@ -38,9 +38,10 @@ public final class InlineApplier implements Applier {
   /// by the time to make one long reply at most, however many such commands are committed at once.
   static final int SHORT_REPLY_CHARS = 16 << 10;
 
-  /// The most commands that are decoded and announced to the machine together, and their size.
+  /// The most commands that are decoded and announced to the machine together.
   private static final int AHEAD_MAX = 32;
 
+  /// No more commands are decoded ahead once they have this size.
   private static final int AHEAD_BYTES_MAX = 64 << 10;
 
   private final SessionMachine machine;

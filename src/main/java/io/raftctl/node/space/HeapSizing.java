@@ -33,10 +33,13 @@ public final class HeapSizing {
   private final int markedPercent;
   private long collections;
 
-  /// The live data after the last marking, the most old data before it, and the most until now.
+  /// The live data after the last marking.
   private long live;
 
+  /// The value of `peak` at that time.
   private long peakBeforeMarking;
+
+  /// The largest size that the old generation has had.
   private long peak;
 
   /// The intervals since the last collections that a load has caused.

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// The watches of one stream.
 ///
 /// One thread at a time answers requests and sends events ([#turn]). It stops while the client does
-/// not take more replies, so at most one batch of events waits beyond the buffer of the entrance.
+/// not take more replies, so at most one burst of events waits beyond the buffer of the entrance.
 final class WatchStream implements RequestStream<WatchRequest> {
   /// No more requests are taken from the connection while the waiting ones are larger than this.
   private static final long WAITING_BYTES_MAX = 32 << 10;
@@ -43,10 +43,11 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// The size of the replies that are sent without asking whether the client is still ready.
   private static final long BURST_BYTES = 256 << 10;
 
+  /// A turn with more replies than this makes the stream busy.
   private static final int SINGLE_REPLIES_MAX = 32;
 
-  /// After a turn with more replies than that, the next one waits so long for each of them, and 20
-  /// ms at most. More events then share each reply.
+  /// A busy stream pauses this long for each reply of its last turn, and 20 ms at most. More events
+  /// then share each reply.
   private static final Duration PAUSE_PER_REPLY = Duration.ofNanos(100_000);
 
   private final ReplicatedStore store;
