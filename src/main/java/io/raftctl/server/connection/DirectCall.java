@@ -36,7 +36,7 @@ final class DirectCall<A> extends ServerCall<Object, A> {
   private final ReplyFrames frames;
   private final Http2Stream stream;
   private @Nullable Listener<Object> listener;
-  private byte @Nullable [] reply;
+  private @Nullable Message reply;
   private boolean isClosed;
 
   /// Tells protobuf the length, so that it needs no buffer for a stream.
@@ -124,7 +124,7 @@ final class DirectCall<A> extends ServerCall<Object, A> {
 
   @Override
   public void sendMessage(A message) {
-    reply = FrameWriter.encode((Message) message);
+    reply = (Message) message;
   }
 
   @Override

@@ -462,7 +462,7 @@ public final class GrpcCalls extends Http2FrameListenerDecorator implements Conn
     /// Sends a short message, past gRPC.
     ChannelFuture write(Message message) {
       FrameWriter writer = frames(ctx).messages;
-      ChannelFuture written = writer.write(stream, FrameWriter.encode(message));
+      ChannelFuture written = writer.write(stream, message);
       writer.flushSoon();
       return written;
     }

@@ -3,6 +3,7 @@ package io.raftctl.server.connection;
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.protobuf.Message;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
@@ -54,11 +55,11 @@ final class ReplyFrames {
 
   /// Ends a call.
   ///
-  /// @param message the result of [FrameWriter#encode]; null if there is no message left to write
-  void finish(Http2Stream stream, byte @Nullable [] message, Status status, Metadata trailers) {
+  /// @param message null if there is none left to write
+  void finish(Http2Stream stream, @Nullable Message message, Status status, Metadata trailers) {
     if (message == null) {
       writeStatus(stream, status, trailers);
-    } else if (status.isOk() && messages.takesAtOnce(stream, message.length)) {
+    } else if (status.isOk() && messages.takesAtOnce(stream, message)) {
       writeAtOnce(stream, message);
     } else {
       begin(stream);
@@ -68,9 +69,9 @@ final class ReplyFrames {
     messages.flushSoon();
   }
 
-  private void writeAtOnce(Http2Stream stream, byte[] message) {
-    int bytes = 3 * FRAME_HEADER_LENGTH + HEADERS.length + message.length + STATUS_OK.length;
-    ByteBuf frames = ctx.alloc().directBuffer(bytes);
+  private void writeAtOnce(Http2Stream stream, Message message) {
+    int bytes = 3 * FRAME_HEADER_LENGTH + HEADERS.length + STATUS_OK.length;
+    ByteBuf frames = ctx.alloc().directBuffer(bytes + FrameWriter.length(message));
     addHeaders(frames, HEADERS, 0, stream);
     messages.addFrames(frames, stream, message);
     addHeaders(frames, STATUS_OK, Http2Flags.END_STREAM, stream);

@@ -9,6 +9,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.connection.MessageView;
 import io.raftctl.server.grpc.RpcMethod;
+import io.raftctl.service.Entrance;
 import io.raftctl.service.store.WatchOptions;
 import io.raftctl.service.store.WatchReply;
 import io.raftctl.service.store.WatchRequest;
@@ -16,6 +17,7 @@ import io.raftctl.service.store.WatchService;
 import io.raftctl.store.keyspace.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The method that reports changes of keys.
 public record WatchMethod(WatchService watches, EtcdIds ids) {
@@ -23,11 +25,16 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
   private static final long FRAGMENT_BYTES_MAX = 2 << 20;
 
   public RpcMethod<?, ?> method() {
+    EncodedEvents shared = new EncodedEvents();
     return new RpcMethod<>(
         RpcMethod.withViews(WatchGrpc.getWatchMethod()),
         ClientRole.READ,
-        (caller, client) ->
-            watches.open(caller, client.encoding(this::encode)).decoding(WatchMethod::decode));
+        (caller, client) -> {
+          EncodedEvents encoded = caller.entrance() == Entrance.HTTP ? null : shared;
+          return watches
+              .open(caller, client.encoding(reply -> encode(reply, encoded)))
+              .decoding(WatchMethod::decode);
+        });
   }
 
   private static WatchRequest decode(io.raftctl.proto.etcd.WatchRequest message) {
@@ -56,9 +63,10 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
             wanted.getProgressNotify()));
   }
 
-  private List<Object> encode(WatchReply typed) {
+  /// @param encoded null if the reply becomes JSON
+  private List<Object> encode(WatchReply typed, @Nullable EncodedEvents encoded) {
     return switch (typed) {
-      case WatchReply.Events events -> fragments(events);
+      case WatchReply.Events events -> fragments(events, encoded);
       case WatchReply.Progress(long id, long revision) -> List.of(reply(id, revision).build());
       case WatchReply.Created(long id, long revision) ->
           List.of(reply(id, revision).setCreated(true).build());
@@ -96,9 +104,13 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
     };
   }
 
-  private List<Object> fragments(WatchReply.Events events) {
-    List<Object> fragments = new ArrayList<>();
+  private List<Object> fragments(WatchReply.Events events, @Nullable EncodedEvents encoded) {
     List<KeyChange> all = events.events();
+    if (encoded != null && EncodedEvents.takes(all)) {
+      return List.of(
+          reply(events.id(), events.revision()).setUnknownFields(encoded.field(all)).build());
+    }
+    List<Object> fragments = new ArrayList<>();
     int first = 0;
     long bytes = 0;
     for (int next = 0; events.mayBeSplit() && next < all.size(); next++) {

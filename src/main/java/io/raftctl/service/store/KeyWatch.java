@@ -169,7 +169,7 @@ public final class KeyWatch implements ChangeNotifier.Listener {
         if (concerns(event)) {
           revisions += found.size() == earlier ? 1 : 0;
           found.add(event);
-          bytes += bytes(event);
+          bytes += bytes(event, options.previous());
           if (earlier > 0 && bytes > limit) {
             next = event.revision();
             return new Batch(next - 1, found.subList(0, earlier), bytes);
@@ -189,8 +189,9 @@ public final class KeyWatch implements ChangeNotifier.Listener {
     return isWanted && keys.contains(event.pair().key());
   }
 
-  private long bytes(KeyChange event) {
-    KeyValue previous = options.previous() ? event.previous() : null;
+  /// The most bytes that an event takes in a reply.
+  public static long bytes(KeyChange event, boolean withPrevious) {
+    KeyValue previous = withPrevious ? event.previous() : null;
     return bytes(event.pair()) + (previous == null ? 0 : bytes(previous));
   }
 

@@ -32,6 +32,10 @@ public final class FrameWriter {
   /// A longer message is not worth the copy into one buffer.
   private static final int AT_ONCE_BYTES_MAX = 300 << 10;
 
+  /// Holds a message until it is copied into its frames.
+  private static final ThreadLocal<byte[]> SCRATCH =
+      ThreadLocal.withInitial(() -> new byte[AT_ONCE_BYTES_MAX]);
+
   private final Http2ConnectionHandler handler;
   private final ChannelHandlerContext ctx;
   private final Http2RemoteFlowController windows;
@@ -73,34 +77,38 @@ public final class FrameWriter {
         && !windows.hasFlowControlled(stream);
   }
 
-  /// Whether [#addFrames] may take a message of this length now.
-  public boolean takesAtOnce(Http2Stream stream, int length) {
+  /// Whether [#addFrames] may take a message now.
+  public boolean takesAtOnce(Http2Stream stream, Message message) {
     return !needsEncoder
-        && length <= AT_ONCE_BYTES_MAX
+        && length(message) <= AT_ONCE_BYTES_MAX
         && isReady(stream)
-        && length <= window(stream);
+        && length(message) <= window(stream);
   }
 
-  /// The bytes of a message with its prefix.
-  public static byte[] encode(Message message) {
+  /// The length of a message with its prefix.
+  public static int length(Message message) {
+    return PREFIX_BYTES + message.getSerializedSize();
+  }
+
+  private static byte[] encode(Message message, byte[] target) {
     int length = message.getSerializedSize();
-    byte[] bytes = new byte[PREFIX_BYTES + length];
-    ByteBuffer.wrap(bytes).putInt(1, length);
+    ByteBuffer.wrap(target).put((byte) 0).putInt(length);
     try {
-      message.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, length));
+      message.writeTo(CodedOutputStream.newInstance(target, PREFIX_BYTES, length));
     } catch (IOException e) {
       throw new AssertionError("the array has the computed size", e);
     }
-    return bytes;
+    return target;
   }
 
-  /// Writes the result of [#encode]. The headers of the stream must be written.
-  public ChannelFuture write(Http2Stream stream, byte[] message) {
-    if (!takesAtOnce(stream, message.length)) {
-      return writePiece(stream, Unpooled.wrappedBuffer(message));
+  /// Writes a message. The headers of the stream must be written.
+  public ChannelFuture write(Http2Stream stream, Message message) {
+    int length = length(message);
+    if (!takesAtOnce(stream, message)) {
+      return writePiece(stream, Unpooled.wrappedBuffer(encode(message, new byte[length])));
     }
-    int frames = Math.ceilDiv(message.length, MAX_FRAME_SIZE_LOWER_BOUND);
-    ByteBuf buffer = ctx.alloc().directBuffer(message.length + frames * FRAME_HEADER_LENGTH);
+    int frames = Math.ceilDiv(length, MAX_FRAME_SIZE_LOWER_BOUND);
+    ByteBuf buffer = ctx.alloc().directBuffer(length + frames * FRAME_HEADER_LENGTH);
     addFrames(buffer, stream, message);
     return ctx.write(buffer);
   }
@@ -112,15 +120,17 @@ public final class FrameWriter {
   }
 
   /// Adds the frames of a message to a buffer, which the caller has to write at once.
-  public void addFrames(ByteBuf buffer, Http2Stream stream, byte[] message) {
-    for (int at = 0; at < message.length; at += MAX_FRAME_SIZE_LOWER_BOUND) {
-      int length = Math.min(MAX_FRAME_SIZE_LOWER_BOUND, message.length - at);
+  public void addFrames(ByteBuf buffer, Http2Stream stream, Message message) {
+    byte[] bytes = encode(message, SCRATCH.get());
+    int end = length(message);
+    for (int at = 0; at < end; at += MAX_FRAME_SIZE_LOWER_BOUND) {
+      int length = Math.min(MAX_FRAME_SIZE_LOWER_BOUND, end - at);
       addFrameHeader(buffer, length, Http2FrameTypes.DATA, 0, stream);
-      buffer.writeBytes(message, at, length);
+      buffer.writeBytes(bytes, at, length);
     }
     try {
-      windows.incrementWindowSize(handler.connection().connectionStream(), -message.length);
-      windows.incrementWindowSize(stream, -message.length);
+      windows.incrementWindowSize(handler.connection().connectionStream(), -end);
+      windows.incrementWindowSize(stream, -end);
     } catch (Http2Exception e) {
       throw new AssertionError("only a window that grows can overflow", e);
     }

@@ -379,7 +379,7 @@ final class PeerLane {
         }
         PeerBatch whole = asking(batch).build();
         transport.traffic().of(peer).sentBytes().add(whole.getSerializedSize());
-        var _ = writer.write(open, FrameWriter.encode(whole)).addListener(_ -> sent());
+        var _ = writer.write(open, whole).addListener(_ -> sent());
         writer.flush();
       }
       if (stuckNanos == 0 && !outbox.isEmpty()) {
