@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.ResourceLeakDetector;
 import io.raftctl.security.Tokens;
 import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetSocketAddress;
@@ -14,6 +15,11 @@ import java.net.InetSocketAddress;
 public final class NodeChannels {
   private static final int WINDOW_BYTES = 4 << 20;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
+
+  static {
+    // Netty would record a stack trace for every 128th buffer.
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+  }
 
   private NodeChannels() {}
 

@@ -1,12 +1,6 @@
 package io.raftctl.server.grpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.HOURS;
-import static java.util.concurrent.TimeUnit.MICROSECONDS;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.MINUTES;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -25,7 +19,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -56,21 +49,6 @@ public final class CallHeaders {
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<byte[]> USER =
       Metadata.Key.of("raftctl-user-bin", Metadata.BINARY_BYTE_MARSHALLER);
-
-  private static final Map<Character, TimeUnit> UNITS =
-      Map.of(
-          'n',
-          NANOSECONDS,
-          'u',
-          MICROSECONDS,
-          'm',
-          MILLISECONDS,
-          'S',
-          SECONDS,
-          'M',
-          MINUTES,
-          'H',
-          HOURS);
 
   private CallHeaders() {}
 
@@ -128,12 +106,20 @@ public final class CallHeaders {
   /// @param timeout a number and the letter of its unit, as gRPC's protocol defines them
   /// @return `Long.MAX_VALUE` if the client has set no valid timeout
   static long timeoutNanos(@Nullable String timeout) {
-    int digits = timeout == null ? 0 : timeout.length() - 1;
-    TimeUnit unit = timeout == null || digits < 1 ? null : UNITS.get(timeout.charAt(digits));
+    if (timeout == null || timeout.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
     try {
-      return unit == null
-          ? Long.MAX_VALUE
-          : unit.toNanos(Long.parseUnsignedLong(timeout, 0, digits, 10));
+      long number = Long.parseUnsignedLong(timeout, 0, timeout.length() - 1, 10);
+      return switch (timeout.charAt(timeout.length() - 1)) {
+        case 'n' -> number;
+        case 'u' -> TimeUnit.MICROSECONDS.toNanos(number);
+        case 'm' -> TimeUnit.MILLISECONDS.toNanos(number);
+        case 'S' -> TimeUnit.SECONDS.toNanos(number);
+        case 'M' -> TimeUnit.MINUTES.toNanos(number);
+        case 'H' -> TimeUnit.HOURS.toNanos(number);
+        default -> Long.MAX_VALUE;
+      };
     } catch (NumberFormatException e) {
       return Long.MAX_VALUE;
     }
