@@ -22,6 +22,15 @@ public final class HeapSizing {
   /// The garbage that may accumulate even if there are few data.
   private static final long GARBAGE_BYTES_MIN = 16 << 20;
 
+  /// Markings are costly, so a busy node may keep the garbage of ten seconds, up to this size.
+  private static final long GARBAGE_BYTES_BUSY = 128 << 20;
+
+  private static final int GARBAGE_INTERVALS = 20;
+
+  /// A marking begins when the heap exceeds 1.5 times its wanted size by this much. G1 still adds
+  /// regions when collections follow each other closely, and only a marking takes them back.
+  private static final long EXCESS_BYTES_MAX = 256 << 20;
+
   /// A process is idle after 20 s without a collection. Periodic collections then run for 20 s.
   private static final int IDLE_INTERVALS = 40;
 
@@ -41,6 +50,12 @@ public final class HeapSizing {
 
   /// The largest size that the old generation has had.
   private long peak;
+
+  /// The size of the old generation in the last interval.
+  private long used;
+
+  /// The growth of the old generation within about [#GARBAGE_INTERVALS].
+  private long promoted;
 
   /// The intervals since the last collections that a load has caused.
   private int quiet;
@@ -79,27 +94,37 @@ public final class HeapSizing {
     collections = young.getCollectionCount();
     boolean isBusy = collections > before && causesCollections();
     quiet = isBusy ? 0 : Math.min(quiet + 1, IDLE_INTERVALS + SHRINKING_INTERVALS);
-    if (quiet == IDLE_INTERVALS) {
+    if (isBusy) {
+      sizeForLoad();
+    } else if (quiet == IDLE_INTERVALS) {
       keepFree(0);
       options.setVMOption("G1PeriodicGCInterval", "2000");
-    } else if (quiet == IDLE_INTERVALS + SHRINKING_INTERVALS || isBusy) {
+    } else if (quiet == 1 || quiet == IDLE_INTERVALS + SHRINKING_INTERVALS) {
       options.setVMOption("G1PeriodicGCInterval", "0");
     }
-    if (isBusy) {
-      MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-      long atMarking =
-          Math.max(old.getUsage().getUsed(), heap.getCommitted() * markedPercent / 100);
-      peak = Math.max(peak, old.getUsage().getUsed());
-      if (old.getCollectionUsage().getUsed() != live) {
-        live = old.getCollectionUsage().getUsed();
-        peakBeforeMarking = peak;
-      }
-      // If the last marking found almost no garbage, the data grow, and the next one will find none
-      // either. A heap for the earlier data would be marked a second time at once.
-      boolean isGrowing = live > peakBeforeMarking / 8 * 7;
-      long wanted = wanted(isGrowing ? atMarking : live, markedPercent);
-      keepFree(100 - 100 * atMarking / wanted);
+    promoted -= promoted / GARBAGE_INTERVALS;
+  }
+
+  private void sizeForLoad() {
+    long usedBefore = used;
+    used = old.getUsage().getUsed();
+    promoted += Math.max(0, used - usedBefore);
+    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
+    boolean isTooLarge = heap > wanted(used) * 3 / 2 + EXCESS_BYTES_MAX;
+    long atMarking = isTooLarge ? used : Math.max(used, heap * markedPercent / 100);
+    keepFree(100 - 100 * atMarking / wanted(isGrowing() ? atMarking : live));
+    options.setVMOption("G1PeriodicGCInterval", isTooLarge ? "20" : "0");
+  }
+
+  /// If the last marking found almost no garbage, the data grow, and the next one will find none
+  /// either. A heap for the earlier data would be marked a second time at once.
+  private boolean isGrowing() {
+    peak = Math.max(peak, used);
+    if (old.getCollectionUsage().getUsed() != live) {
+      live = old.getCollectionUsage().getUsed();
+      peakBeforeMarking = peak;
     }
+    return live > peakBeforeMarking / 8 * 7;
   }
 
   /// Whether the last collection was due to a load. Heartbeats alone take minutes to fill the young
@@ -110,9 +135,11 @@ public final class HeapSizing {
     return quiet < IDLE_INTERVALS || (eden != null && eden.getUsed() > 8 << 20);
   }
 
-  /// The size of a heap that is marked when its garbage is a third of its live data.
-  static long wanted(long liveBytes, int markedPercent) {
-    return (liveBytes + liveBytes / 3 + GARBAGE_BYTES_MIN) * 100 / markedPercent;
+  /// The size of a heap that is marked when it has as much garbage as these data may have.
+  private long wanted(long liveBytes) {
+    long garbage =
+        Math.max(liveBytes / 3 + GARBAGE_BYTES_MIN, Math.min(promoted, GARBAGE_BYTES_BUSY));
+    return (liveBytes + garbage) * 100 / markedPercent;
   }
 
   private void keepFree(long percent) {
