@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -254,6 +255,21 @@ class LauncherEndToEndTest extends InstalledLauncher {
         assertThat(node.with("RAFTCTL_JAVA_OPTS", own).run().out())
             .doesNotContain("sizeHeap", "MaxNewSize");
       }
+    }
+
+    /// Java replaces some values without a warning, such as 0 for `GCTimeRatio`.
+    @Test
+    void javaKeepsEachNumberThatTheLauncherSets() throws Exception {
+      Order etcd = raftctl("etcd", "--help");
+      String options =
+          etcd.with("RAFTCTL_JAVA_HOME", fakeJavaHome("echo \"$@\"").toString()).run().out();
+      String effective = etcd.with("RAFTCTL_JAVA_OPTS", "-XX:+PrintFlagsFinal").run().err();
+      assertThat(Pattern.compile("-XX:(\\w+)=(\\d+) ").matcher(options).results())
+          .isNotEmpty()
+          .allSatisfy(
+              option ->
+                  assertThat(effective)
+                      .containsPattern(" %s += %s\\b".formatted(option.group(1), option.group(2))));
     }
 
     /// A Java refuses to start with an option that it does not know.

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Keeps the heap of this process in proportion to its live data, and shrinks it after a load.
 ///
 /// Left to itself, G1 grows the heap as long as that saves any time, up to a quarter of the host's
-/// memory, and an idle process never gives it back. The launcher switches that growth off, and
+/// memory, and an idle process never gives it back. The launcher prevents most of that growth, and
 /// makes G1 mark the heap at a fixed occupancy. After each marking, G1 resizes the heap to a share
 /// of free space. This class keeps setting that share, so that the heap gets the size that
 /// [#wanted] names.
@@ -27,9 +27,10 @@ public final class HeapSizing {
 
   private static final int GARBAGE_INTERVALS = 20;
 
-  /// A marking begins when the heap exceeds 1.5 times its wanted size by this much. G1 still adds
-  /// regions when collections follow each other closely, and only a marking takes them back.
-  private static final long EXCESS_BYTES_MAX = 256 << 20;
+  /// A marking begins when the heap has grown by this much since the last one, or by a quarter of
+  /// large data. G1 still adds regions when collections take much of the time, and only a marking
+  /// takes them back.
+  private static final long GROWTH_BYTES_MAX = 256 << 20;
 
   /// A process is idle after 20 s without a collection. Periodic collections then run for 20 s.
   private static final int IDLE_INTERVALS = 40;
@@ -44,6 +45,9 @@ public final class HeapSizing {
 
   /// The live data after the last marking.
   private long live;
+
+  /// The size of the heap at that time.
+  private long heapAfterMarking;
 
   /// The value of `peak` at that time.
   private long peakBeforeMarking;
@@ -109,22 +113,20 @@ public final class HeapSizing {
     long usedBefore = used;
     used = old.getUsage().getUsed();
     promoted += Math.max(0, used - usedBefore);
-    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
-    boolean isTooLarge = heap > wanted(used) * 3 / 2 + EXCESS_BYTES_MAX;
-    long atMarking = isTooLarge ? used : Math.max(used, heap * markedPercent / 100);
-    keepFree(100 - 100 * atMarking / wanted(isGrowing() ? atMarking : live));
-    options.setVMOption("G1PeriodicGCInterval", isTooLarge ? "20" : "0");
-  }
-
-  /// If the last marking found almost no garbage, the data grow, and the next one will find none
-  /// either. A heap for the earlier data would be marked a second time at once.
-  private boolean isGrowing() {
     peak = Math.max(peak, used);
+    long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getCommitted();
     if (old.getCollectionUsage().getUsed() != live) {
       live = old.getCollectionUsage().getUsed();
+      heapAfterMarking = heap;
       peakBeforeMarking = peak;
     }
-    return live > peakBeforeMarking / 8 * 7;
+    boolean isTooLarge = heap > heapAfterMarking + Math.max(GROWTH_BYTES_MAX, live / 4);
+    long atMarking = isTooLarge ? used : Math.max(used, heap * markedPercent / 100);
+    // If the last marking found almost no garbage, the data grow, and the next one will find none
+    // either. A heap for the earlier data would be marked a second time at once.
+    boolean isGrowing = live > peakBeforeMarking / 8 * 7;
+    keepFree(100 - 100 * atMarking / wanted(isGrowing ? atMarking : live));
+    options.setVMOption("G1PeriodicGCInterval", isTooLarge ? "20" : "0");
   }
 
   /// Whether the last collection was due to a load. Heartbeats alone take minutes to fill the young

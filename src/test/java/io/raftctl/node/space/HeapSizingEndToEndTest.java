@@ -28,7 +28,7 @@ class HeapSizingEndToEndTest {
   void heapThatIsFarTooLargeShrinksDuringALoad() throws Exception {
     String address = FreePorts.address();
     NodeProcesses nodes = new NodeProcesses(folder, List.of(address));
-    String options = "-Xmx2g -XX:InitialHeapSize=1g -Xlog:gc:file=gc.log";
+    String options = "-Xmx2g -XX:InitialHeapSize=400m -Xlog:gc:file=gc.log";
     try {
       var _ =
           nodes.start(
@@ -48,9 +48,9 @@ class HeapSizingEndToEndTest {
           "the heap has shrunk",
           () -> {
             nodes.submit(writes).assertExit(0);
-            return heapSizes().stream().anyMatch(megabytes -> megabytes < 512);
+            return heapSizes().stream().anyMatch(megabytes -> megabytes < 300);
           });
-      assertThat(heapSizes().getFirst()).isGreaterThanOrEqualTo(1024);
+      assertThat(heapSizes().getFirst()).isGreaterThanOrEqualTo(400);
     } finally {
       nodes.killAll();
     }
