@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any thread may call. A thread that misses the entry of another one encodes the event again.
 final class EncodedEvents {
+  /// Only short events are kept, because the budget does not count their memory.
+  private static final int KEPT_BYTES_MAX = 2 << 10;
+
   private record Encoded(KeyChange event, ByteString bytes) {}
 
   private final @Nullable Encoded[] byRevision = new Encoded[256];
@@ -39,7 +42,7 @@ final class EncodedEvents {
         || known.event.pair() != event.pair()
         || known.event.previous() != event.previous()) {
       known = new Encoded(event, StoreReplies.event(event).toByteString());
-      byRevision[slot] = known;
+      byRevision[slot] = known.bytes.size() <= KEPT_BYTES_MAX ? known : null;
     }
     return known.bytes;
   }
