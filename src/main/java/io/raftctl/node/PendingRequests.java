@@ -15,11 +15,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -47,13 +46,13 @@ public final class PendingRequests implements WaitingClients {
   private final ConcurrentHashMap<Long, Request> requests = new ConcurrentHashMap<>();
 
   /// Proposals by index that are in the log and have no outcome yet.
-  private TreeMap<Long, Placed> placed = new TreeMap<>();
+  private SequencedMap<Long, Placed> placed = new LinkedHashMap<>();
 
   /// Proposals whose outcome this node cannot learn any more, and whose clients are still to be
   /// answered.
   private final ArrayDeque<Unknown> unknown = new ArrayDeque<>();
 
-  private record Unknown(NavigableMap<Long, Placed> places, String reason) {}
+  private record Unknown(SequencedMap<Long, Placed> places, String reason) {}
 
   /// Iterates over the requests to find those that timed out.
   private Iterator<Map.Entry<Long, Request>> search = Collections.emptyIterator();
@@ -213,14 +212,14 @@ public final class PendingRequests implements WaitingClients {
   /// Called when this leader has stepped down without a new term, for example because it has lost
   /// contact with a majority. The outcome of its proposals is unknown then.
   void steppedDown() {
-    TreeMap<Long, Placed> lost = placed;
-    placed = new TreeMap<>();
+    SequencedMap<Long, Placed> lost = placed;
+    placed = new LinkedHashMap<>();
     giveUp(lost, "the leader stepped down before the commit");
   }
 
   /// Answers the clients of these proposals that the outcome is unknown: some at once, the others
   /// in later ticks.
-  private void giveUp(NavigableMap<Long, Placed> places, String reason) {
+  private void giveUp(SequencedMap<Long, Placed> places, String reason) {
     unknown.addLast(new Unknown(places, reason));
     answerUnknown();
   }
@@ -265,9 +264,9 @@ public final class PendingRequests implements WaitingClients {
   /// The outcome of the skipped commands is unknown here.
   @Override
   public void skippedTo(long index) {
-    SortedMap<Long, Placed> before = placed.headMap(index, true);
-    TreeMap<Long, Placed> skipped = new TreeMap<>(before);
-    before.clear();
+    SequencedMap<Long, Placed> skipped = new LinkedHashMap<>(placed);
+    skipped.keySet().removeIf(at -> at > index);
+    placed.keySet().removeIf(at -> at <= index);
     giveUp(skipped, "this node continued from a snapshot; the request may or may not be applied");
   }
 

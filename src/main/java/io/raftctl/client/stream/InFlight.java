@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +35,8 @@ final class InFlight {
 
   private final Deque<StreamRequest> waiting = new ArrayDeque<>();
 
-  /// By sequence, on the current stream.
-  private final TreeMap<Long, StreamRequest> sent = new TreeMap<>();
+  /// By sequence, on the current stream. Requests are sent in that order.
+  private final SequencedMap<Long, StreamRequest> sent = new LinkedHashMap<>();
 
   /// By sequence: to be sent again on the next stream.
   private final TreeMap<Long, StreamRequest> refused = new TreeMap<>();
@@ -85,7 +87,7 @@ final class InFlight {
   /// Requests of the session below this sequence are neither sent nor queried again.
   long settledBelow() {
     long lowest = Math.min(firstUnknown, lastAdded + 1);
-    lowest = sent.isEmpty() ? lowest : Math.min(lowest, sent.firstKey());
+    lowest = sent.isEmpty() ? lowest : Math.min(lowest, sent.sequencedKeySet().getFirst());
     lowest = refused.isEmpty() ? lowest : Math.min(lowest, refused.firstKey());
     return waiting.isEmpty() ? lowest : Math.min(lowest, waiting.getFirst().sequence());
   }
