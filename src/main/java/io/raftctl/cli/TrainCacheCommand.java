@@ -6,6 +6,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
 import io.raftctl.benchmark.Load;
 import io.raftctl.benchmark.LoadRun;
+import io.raftctl.cli.command.ForegroundNode;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
@@ -30,6 +31,7 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.StartException;
 import io.raftctl.server.etcd.EtcdSettings;
+import io.raftctl.statemachine.exec.ExecSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -133,9 +135,9 @@ final class TrainCacheCommand extends Subcommand {
     TlsIdentity identity = newIdentity(data.resolve("certs"));
     NodeTls tls = new NodeTls(identity, NodeTls.Mode.ACCEPT);
     NodeSettings second = settings(data, ports, 1, tls);
-    try (NodeServer first = NodeServer.start(settings(data, ports, 0, tls), _ -> {})) {
+    try (NodeServer first = start(settings(data, ports, 0, tls))) {
       String endpoint = String.valueOf(first.address());
-      try (NodeServer _ = NodeServer.start(second, _ -> {})) {
+      try (NodeServer _ = start(second)) {
         runCommands(endpoint, data);
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
         putUnderLoad(both, false, 0, requests);
@@ -143,10 +145,14 @@ final class TrainCacheCommand extends Subcommand {
         putUnderLoad(both, true, WATCHERS, Math.ceilDiv(requests, 4));
       }
       TlsIdentity.useInProcess(identity);
-      try (NodeServer _ = NodeServer.start(second, _ -> {})) {
+      try (NodeServer _ = start(second)) {
         runCommandsOfNodes(endpoint, data);
       }
     }
+  }
+
+  private static NodeServer start(NodeSettings settings) throws StartException {
+    return NodeServer.start(settings, (ExecSettings) null, ForegroundNode.pages(settings), _ -> {});
   }
 
   /// @param isEtcd whether the clients speak etcd's protocol

@@ -14,10 +14,10 @@ import io.raftctl.server.connection.Connections;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.LivePage;
+import io.raftctl.server.http.Pages;
 import io.raftctl.server.live.EventClock;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.server.live.LocalEvents;
-import io.raftctl.service.Limits;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
@@ -58,6 +58,7 @@ public final class NodeServer implements AutoCloseable {
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
+  private final Pages pages;
   private final NodeLog log;
   private final IoThread io;
   private final KnownMembers knownMembers;
@@ -98,10 +99,12 @@ public final class NodeServer implements AutoCloseable {
         throws StartException;
   }
 
-  private NodeServer(NodeSettings settings, @Nullable StateMachine machine, NodeLog log) {
+  private NodeServer(
+      NodeSettings settings, @Nullable StateMachine machine, Pages pages, NodeLog log) {
     this.settings = settings;
     this.program = machine instanceof ExecMachine ours ? ours : null;
     this.store = machine instanceof KeyValueStore ours ? ours : null;
+    this.pages = pages;
     this.log = log;
     this.listening = settings.listen();
     this.http = settings.http();
@@ -112,20 +115,13 @@ public final class NodeServer implements AutoCloseable {
     taken.push(io::close);
   }
 
-  /// Starts and serves a node with the built-in state machine.
-  ///
-  /// @param log takes lines for the operator, on any thread
-  /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(NodeSettings settings, NodeLog log) throws StartException {
-    return start(settings, (ExecSettings) null, log);
-  }
-
   /// Starts and serves a node.
   ///
   /// @param exec the program that is the state machine; null for the built-in one
   /// @param log takes lines for the operator, on any thread
   /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(NodeSettings settings, @Nullable ExecSettings exec, NodeLog log)
+  public static NodeServer start(
+      NodeSettings settings, @Nullable ExecSettings exec, Pages pages, NodeLog log)
       throws StartException {
     StateMachine machine =
         exec == null
@@ -138,6 +134,7 @@ public final class NodeServer implements AutoCloseable {
         faults,
         (wanted, transport, listener, taken) ->
             StoredNode.start(wanted, faults, machine, transport, listener, taken),
+        pages,
         log);
   }
 
@@ -145,9 +142,9 @@ public final class NodeServer implements AutoCloseable {
   ///
   /// @param log takes lines for the operator, on any thread
   /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(NodeSettings settings, NodeStarter starter, NodeLog log)
-      throws StartException {
-    return serve(settings, null, null, starter, log);
+  public static NodeServer start(
+      NodeSettings settings, NodeStarter starter, Pages pages, NodeLog log) throws StartException {
+    return serve(settings, null, null, starter, pages, log);
   }
 
   private static NodeServer serve(
@@ -155,12 +152,13 @@ public final class NodeServer implements AutoCloseable {
       @Nullable StateMachine machine,
       @Nullable MachineFaults faults,
       NodeStarter starter,
+      Pages pages,
       NodeLog log)
       throws StartException {
     settings.check();
     new ReadyFile(settings.readyFile()).check();
     LibraryLogging.redirect(log::warn);
-    NodeServer server = new NodeServer(settings, machine, log);
+    NodeServer server = new NodeServer(settings, machine, pages, log);
     try {
       server.open(starter, faults);
       return server;
@@ -204,12 +202,7 @@ public final class NodeServer implements AutoCloseable {
     NodeFeed feed = new NodeFeed(settings.id(), faults, clock, programFails);
     LocalEvents events = new LocalEvents(settings.id(), feed, gate, control::dropsPackets, clock);
     LivePage page =
-        new LivePage(
-            "cluster " + settings.cluster(),
-            settings.faults(),
-            false,
-            Limits.TIMEOUT_DEFAULT,
-            new LiveEvents(knownMembers::members, events, clock));
+        new LivePage(pages.live(), new LiveEvents(knownMembers::members, events, clock));
     HttpPort operatorPort = bindPorts(served, admin, page, peerService(faults, traffic));
     // Not earlier: if this node is started twice, the second process finds its ports in use, and
     // must leave the file of the first one.
@@ -264,7 +257,8 @@ public final class NodeServer implements AutoCloseable {
     taken.push(layer::close);
     NodeMetrics metrics =
         new NodeMetrics(served, layer, settings.etcd(), certificates, budget, connections);
-    RouteTable routes = new RouteTable(served, settings.etcd(), layer, page, metrics);
+    RouteTable routes =
+        new RouteTable(served, settings.etcd(), layer, page, pages.login(), metrics);
     NodePorts ports = new NodePorts(settings, routes, io, connections, log, taken::push);
     listening = ports.openForNodes(peers, knownMembers::refusedConnection);
     knownMembers.listening(listening);

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// All routes of a node, by port, each with the role that it needs (docs/use/http.md).
@@ -48,6 +49,7 @@ record RouteTable(
     EtcdSettings settings,
     NodeServices services,
     LivePage page,
+    UnaryOperator<String> loginForm,
     NodeMetrics metrics) {
   /// The routes of the client port that the page uses.
   private static final List<String> OF_THE_PAGE =
@@ -157,7 +159,7 @@ record RouteTable(
 
   /// The page that shows the cluster, the routes that it uses, and the routes for tools.
   Routes forOperators(AccessControl access) {
-    Login login = new Login(access, page::page);
+    Login login = new Login(access, page::page, loginForm);
     ToolRoutes tools = new ToolRoutes(served);
     FaultControl faults = served.faults();
     List<Route> table = new ArrayList<>(own());

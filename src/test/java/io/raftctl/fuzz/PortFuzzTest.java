@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.raftctl.api.Address;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.RawCall;
@@ -54,7 +55,7 @@ class PortFuzzTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = NodeServer.start(TestServer.alone(folder.resolve("data")), log::add);
+    server = TestNodes.start(TestServer.alone(folder.resolve("data")), log::add);
     io = new IoThread("fuzz-client");
     channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()));
     Await.until("the node leads", () -> submit("put canary alive").contains("\"OK\""));

@@ -72,7 +72,7 @@ class ListenerTest {
   }
 
   private NodeServer start(EtcdSettings settings) throws StartException {
-    return NodeServer.start(
+    return TestNodes.start(
         TestSettings.withEtcd(TestServer.alone(folder.resolve("data")), settings), _ -> {});
   }
 

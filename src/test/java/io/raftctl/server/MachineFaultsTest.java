@@ -33,7 +33,7 @@ class MachineFaultsTest {
 
   private void start(boolean faults) throws Exception {
     server =
-        NodeServer.start(
+        TestNodes.start(
             TestSettings.plain(
                 "test",
                 new NodeId("1"),

@@ -53,7 +53,7 @@ class MovedHostTest {
   }
 
   private NodeServer start(String id, Address listen, Consumer<String> log) throws StartException {
-    return NodeServer.start(settings(id, listen), log::accept);
+    return TestNodes.start(settings(id, listen), log::accept);
   }
 
   private NodeServer start(String id) throws StartException {
@@ -148,11 +148,11 @@ class MovedHostTest {
     Queue<String> logOfMoved = new ConcurrentLinkedQueue<>();
     TlsIdentity.useInProcess(trusted.identity());
     try (NodeServer _ =
-            NodeServer.start(TestSettings.withTls(settings("1", first), trusted), _ -> {});
+            TestNodes.start(TestSettings.withTls(settings("1", first), trusted), _ -> {});
         NodeServer _ =
-            NodeServer.start(TestSettings.withTls(settings("3", everywhere), misnamed), log::add);
+            TestNodes.start(TestSettings.withTls(settings("3", everywhere), misnamed), log::add);
         NodeServer _ =
-            NodeServer.start(TestSettings.withTls(settings("2", now), trusted), logOfMoved::add)) {
+            TestNodes.start(TestSettings.withTls(settings("2", now), trusted), logOfMoved::add)) {
       Await.until(
           "node 2 has moved",
           () -> logOfMoved.stream().anyMatch(line -> line.startsWith("no other node reaches")));

@@ -56,7 +56,7 @@ class NodeServerTest {
   @Test
   void singleNodeKeepsItsDataAfterARestart() throws Exception {
     Path ready = folder.resolve("ready");
-    try (NodeServer server = NodeServer.start(settings(anyPort(), anyPort(), ready), _ -> {})) {
+    try (NodeServer server = TestNodes.start(settings(anyPort(), anyPort(), ready), _ -> {})) {
       assertThat(server.readyLine())
           .isEqualTo(
               "raftctl node 1 serves %s (http %s, cluster test, data %s)"
@@ -64,7 +64,7 @@ class NodeServerTest {
       assertThat(ready).hasContent(server.readyLine() + "\n");
       Await.until("the command is applied", () -> submit(server, "put k v").statusCode() == 200);
     }
-    try (NodeServer server = NodeServer.start(settings(anyPort(), anyPort(), null), _ -> {})) {
+    try (NodeServer server = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {})) {
       Await.until("the node leads", () -> read(server, "get k").contains("\"reply\":\"v\""));
     }
   }
@@ -77,7 +77,7 @@ class NodeServerTest {
             "test",
             Duration.ofMillis(40),
             Map.of("1", new Address("node-1.example", 4000)));
-    try (NodeServer server = NodeServer.start(settings, _ -> {})) {
+    try (NodeServer server = TestNodes.start(settings, _ -> {})) {
       assertThat(server.listening().port()).isPositive();
       assertThat(server.readyLine())
           .startsWith(
@@ -104,7 +104,7 @@ class NodeServerTest {
     StartException refusal =
         catchThrowableOfType(
             StartException.class,
-            () -> NodeServer.start(settings(anyPort(), anyPort(), file), _ -> {}));
+            () -> TestNodes.start(settings(anyPort(), anyPort(), file), _ -> {}));
     assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
     assertThat(refusal)
         .hasMessage(
@@ -125,7 +125,7 @@ class NodeServerTest {
   void joiningIgnoresAddressesWithoutANode() throws Exception {
     Queue<String> log = new ConcurrentLinkedQueue<>();
     try (Proxy proxy = new Proxy();
-        NodeServer server = NodeServer.start(joining(anyPort(), proxy.address()), log::add)) {
+        NodeServer server = TestNodes.start(joining(anyPort(), proxy.address()), log::add)) {
       Await.until(
           "the refusal is logged", () -> log.stream().anyMatch(it -> it.contains("forbidden")));
       assertThat(log).noneMatch(it -> it.contains("\n") || it.contains("rules"));
@@ -135,10 +135,10 @@ class NodeServerTest {
 
   @Test
   void nodeThatJoinsWithoutAHostLearnsWhichOptionsHelp() throws Exception {
-    try (NodeServer leader = NodeServer.start(settings(anyPort(), anyPort(), null), _ -> {})) {
+    try (NodeServer leader = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {})) {
       Await.until("the node leads", () -> leader.led().isDone());
       NodeSettings everywhere = joining(new Address("0.0.0.0", 0), leader.address());
-      try (NodeServer server = NodeServer.start(everywhere, _ -> {})) {
+      try (NodeServer server = TestNodes.start(everywhere, _ -> {})) {
         assertThat(server.expelled())
             .succeedsWithin(Duration.ofSeconds(30))
             .isEqualTo(
@@ -167,7 +167,7 @@ class NodeServerTest {
 
   @Test
   void nodeStopsAtOnce() throws Exception {
-    NodeServer server = NodeServer.start(settings(anyPort(), anyPort(), null), _ -> {});
+    NodeServer server = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {});
     Await.until("the command is applied", () -> submit(server, "put k v").statusCode() == 200);
     long start = System.nanoTime();
     server.close();
@@ -181,7 +181,7 @@ class NodeServerTest {
       for (NodeSettings settings :
           new NodeSettings[] {settings(taken, anyPort(), null), settings(anyPort(), taken, null)}) {
         StartException refusal =
-            catchThrowableOfType(StartException.class, () -> NodeServer.start(settings, _ -> {}));
+            catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
         assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
         assertThat(refusal).hasMessageMatching("cannot listen on " + taken + " .*in use.*");
         assertThat(refusal.getMessage()).doesNotContain("\n");
@@ -194,7 +194,7 @@ class NodeServerTest {
   void unresolvableNameIsReported() {
     assertThatThrownBy(
             () ->
-                NodeServer.start(
+                TestNodes.start(
                     settings(new Address("no-such-host.invalid", 0), anyPort(), null), _ -> {}))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("cannot listen on no-such-host.invalid:0");
@@ -204,16 +204,16 @@ class NodeServerTest {
   void usedDirectoryIsReportedAndThePortsAreReleased() throws Exception {
     int port = FreePorts.choose();
     Address wanted = new Address("127.0.0.1", port);
-    try (NodeServer first = NodeServer.start(settings(anyPort(), anyPort(), null), _ -> {})) {
+    try (NodeServer first = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {})) {
       StartException refusal =
           catchThrowableOfType(
               StartException.class,
-              () -> NodeServer.start(settings(wanted, anyPort(), null), _ -> {}));
+              () -> TestNodes.start(settings(wanted, anyPort(), null), _ -> {}));
       assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
       assertThat(refusal.getMessage()).contains(folder.resolve("data").toRealPath().toString());
       assertThat(first.halted()).isNotDone();
     }
-    NodeServer.start(settings(wanted, anyPort(), null), _ -> {}).close();
+    TestNodes.start(settings(wanted, anyPort(), null), _ -> {}).close();
   }
 
   @Test
@@ -223,7 +223,7 @@ class NodeServerTest {
     StartException refusal =
         catchThrowableOfType(
             StartException.class,
-            () -> NodeServer.start(settings(anyPort(), anyPort(), null), _ -> {}));
+            () -> TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {}));
     assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
     assertThat(data.resolve("thesis.txt")).hasContent("years of work");
   }
@@ -231,7 +231,7 @@ class NodeServerTest {
   @Test
   void directoryOfAnotherNodeStaysUntouched() throws Exception {
     NodeSettings first = settings(anyPort(), anyPort(), null);
-    NodeServer.start(first, _ -> {}).close();
+    TestNodes.start(first, _ -> {}).close();
     Path lock = Files.writeString(first.data().resolve("LOCK"), "4711\n");
     NodeSettings second = with(first, "another", first.heartbeat(), Map.of());
     String refusal = "belongs to node 1 of cluster 'test', not to node 1 of cluster 'another'";
@@ -299,7 +299,7 @@ class NodeServerTest {
   private static void assertRefused(
       NodeSettings settings, StartException.Kind kind, String message) {
     StartException refusal =
-        catchThrowableOfType(StartException.class, () -> NodeServer.start(settings, _ -> {}));
+        catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
     assertThat(refusal).hasMessageContaining(message);
     assertThat(refusal.kind()).isEqualTo(kind);
   }
@@ -311,7 +311,7 @@ class NodeServerTest {
     Address listen = new Address("127.0.0.1", port);
     EchoNode node = new EchoNode(new NodeId("1"));
     NodeServer server =
-        NodeServer.start(
+        TestNodes.start(
             settings(listen, anyPort(), null),
             (given, transport, listener, taken) -> {
               taken.accept(node::close);
@@ -331,7 +331,7 @@ class NodeServerTest {
     EchoNode node = new EchoNode(new NodeId("1"));
     AtomicBoolean found = new AtomicBoolean(true);
     try (NodeServer server =
-        NodeServer.start(
+        TestNodes.start(
             settings(anyPort(), anyPort(), ready),
             (given, transport, listener, taken) -> {
               taken.accept(node::close);
@@ -365,7 +365,7 @@ class NodeServerTest {
     Path ready = vanishing.resolve("ready");
     assertThatThrownBy(
             () ->
-                NodeServer.start(
+                TestNodes.start(
                     settings(listen, anyPort(), ready),
                     (given, transport, listener, taken) -> {
                       taken.accept(node::close);
@@ -385,7 +385,7 @@ class NodeServerTest {
   void haltedNodeIsReported() throws Exception {
     EchoNode node = new EchoNode(new NodeId("1"));
     try (NodeServer server =
-        NodeServer.start(
+        TestNodes.start(
             settings(anyPort(), anyPort(), null),
             (given, transport, listener, taken) -> {
               listener.halted("the disk failed", new IllegalStateException());

@@ -103,7 +103,7 @@ class OperatorLogTest {
             TestServer.alone(folder.resolve("data")),
             new NodeTls(identity("1"), NodeTls.Mode.REQUIRE));
     Queue<String> log = new ConcurrentLinkedQueue<>();
-    try (NodeServer server = NodeServer.start(settings, log::add)) {
+    try (NodeServer server = TestNodes.start(settings, log::add)) {
       assertThat(post(server.address(), "/v3/cluster/member/remove", "{\"ID\":\"5\"}"))
           .isNotEqualTo(200);
       assertThat(log).contains("client ann requests etcdserverpb.Cluster/MemberRemove ID: 5");

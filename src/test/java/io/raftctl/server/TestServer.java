@@ -40,7 +40,7 @@ public final class TestServer implements AutoCloseable {
     this.node = new EchoNode(settings.id());
     node.members = Configuration.of(settings.members().keySet());
     this.server =
-        NodeServer.start(
+        TestNodes.start(
             settings,
             (given, connected, hearing, taken) -> {
               taken.accept(node::close);

@@ -61,7 +61,7 @@ class UserPermissionsTest {
   @BeforeAll
   static void start() throws Exception {
     http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    node = NodeServer.start(settings("data", 1), _ -> {});
+    node = TestNodes.start(settings("data", 1), _ -> {});
     Await.until(
         "the node takes roles",
         () -> status("root", "/v3/auth/role/add", "{'name':'root'}") == 200);
@@ -366,7 +366,7 @@ class UserPermissionsTest {
 
   @Test
   void nodeThatMayHaveMissedTheFirstUserAnswersOnlyEventsAndStaleReads() throws Exception {
-    try (NodeServer alone = NodeServer.start(settings("alone", 3), _ -> {})) {
+    try (NodeServer alone = TestNodes.start(settings("alone", 3), _ -> {})) {
       String read = "{'command':'get a','consistency':'%s','timeoutMillis':%d}";
       assertThat(
               send(alone.address(), "stranger", "/v1/read", read.formatted("linearizable", 100))
@@ -387,7 +387,7 @@ class UserPermissionsTest {
   @Test
   void clusterWithAProgramHasNoUsers() throws Exception {
     ExecSettings program = new ExecSettings("cat", Protocol.LINES, "1", Duration.ofMinutes(1));
-    try (NodeServer other = NodeServer.start(settings("program", 1), program, _ -> {})) {
+    try (NodeServer other = TestNodes.start(settings("program", 1), program, _ -> {})) {
       assertThat(Requests.post(other.address(), "/v3/auth/user/add", "{}").statusCode())
           .isEqualTo(404);
     }

@@ -10,11 +10,15 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.node.space.HeapSizing;
+import io.raftctl.page.ClusterPage;
+import io.raftctl.page.LoginPage;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
+import io.raftctl.server.http.Pages;
+import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +41,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     HeapSizing.start();
     NodeServer server;
     try {
-      server = NodeServer.start(settings, exec, log);
+      server = NodeServer.start(settings, exec, pages(settings), log);
     } catch (StartException e) {
       throw switch (e.kind()) {
         case USAGE -> ClusterException.usage(e.what(), e.hint());
@@ -47,6 +51,13 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     Tokens.useCurrentInProcess(server::nodeToken);
     stopWithProcess(server);
     return new ForegroundNode(settings, report, server);
+  }
+
+  public static Pages pages(NodeSettings settings) {
+    String title = "cluster " + settings.cluster();
+    return new Pages(
+        () -> ClusterPage.live(title, settings.faults(), false, Limits.TIMEOUT_DEFAULT),
+        LoginPage::html);
   }
 
   /// The addresses that other hosts reach, as in `A or B`; empty if there are none.

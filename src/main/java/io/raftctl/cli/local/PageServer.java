@@ -11,6 +11,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.cluster.LocalCluster;
 import io.raftctl.cluster.NodeProcess;
 import io.raftctl.cluster.NodeProcess.State;
+import io.raftctl.page.ClusterPage;
 import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.HttpProblems;
@@ -61,13 +62,10 @@ final class PageServer implements Routes, AutoCloseable {
   /// @throws IOException if there is no free port
   PageServer(LocalCluster cluster, LiveEvents events, EventRecording recording) throws IOException {
     this.cluster = cluster;
+    String title = "cluster " + cluster.description().cluster();
+    Duration timeout = cluster.description().stretched(Limits.TIMEOUT_DEFAULT);
     this.page =
-        new LivePage(
-            "cluster " + cluster.description().cluster(),
-            true,
-            true,
-            cluster.description().stretched(Limits.TIMEOUT_DEFAULT),
-            events.after(recording));
+        new LivePage(() -> ClusterPage.live(title, true, true, timeout), events.after(recording));
     LibraryLogging.redirect(_ -> {}); // Its lines would appear in the middle of the prompt.
     this.port = bind();
     port.start();

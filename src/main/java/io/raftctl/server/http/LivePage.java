@@ -1,7 +1,6 @@
 package io.raftctl.server.http;
 
 import io.raftctl.events.Purpose;
-import io.raftctl.page.ClusterPage;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.live.EventRequest;
 import io.raftctl.server.live.LiveEvents;
@@ -9,20 +8,15 @@ import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// The page that shows the cluster at work, and the events for it.
-///
-/// @param faults whether the readers of the page may cut links
-/// @param processes whether they may end, pause and start nodes, by `POST /v1/process`
-/// @param timeout the time limit of their writes
-public record LivePage(
-    String title, boolean faults, boolean processes, Duration timeout, LiveEvents events) {
+public record LivePage(Supplier<String> html, LiveEvents events) {
   /// Answers `GET /`.
   public RouteResponse page() {
-    String html = ClusterPage.live(title, faults, processes, timeout);
-    return new RouteResponse(200, RouteResponse.HTML, html.getBytes(StandardCharsets.UTF_8));
+
+    return new RouteResponse(200, RouteResponse.HTML, html.get().getBytes(StandardCharsets.UTF_8));
   }
 
   /// Answers `GET /v1/events`. A browser that lost the connection names the last event that it has.

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.page.LoginPage;
 import io.raftctl.security.ClientRole;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
@@ -15,13 +14,17 @@ import io.raftctl.service.RequestException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Admits the readers of the live page.
 ///
 /// A browser cannot send a token in a header when it opens a page. So the page asks for the token,
 /// and the browser then sends it as a cookie. No script can read the cookie, and requests from
 /// other sites do not contain it.
-public record Login(AccessControl access, Supplier<RouteResponse> page) {
+///
+/// @param formHtml as [Pages#login]
+public record Login(
+    AccessControl access, Supplier<RouteResponse> page, UnaryOperator<String> formHtml) {
   /// The live page, or the form for a token.
   public RouteResponse show(RouteRequest request, Caller anybody) {
     try {
@@ -58,8 +61,8 @@ public record Login(AccessControl access, Supplier<RouteResponse> page) {
     Admission.checkAllKeys(access.admit(client, ClientRole.READ, Entrance.RAFTCTL));
   }
 
-  private static RouteResponse form(RequestException refusal, String text) {
-    byte[] html = LoginPage.html(text).getBytes(UTF_8);
+  private RouteResponse form(RequestException refusal, String text) {
+    byte[] html = formHtml.apply(text).getBytes(UTF_8);
     return new RouteResponse(HttpProblems.status(refusal.code()), RouteResponse.HTML, html);
   }
 }

@@ -10,6 +10,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestNodes;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import java.io.InputStream;
@@ -67,7 +68,7 @@ class DataDirectoriesTest {
   }
 
   private static String value(NodeSettings settings) throws Exception {
-    try (NodeServer server = NodeServer.start(settings, _ -> {})) {
+    try (NodeServer server = TestNodes.start(settings, _ -> {})) {
       server.led().join();
       return Requests.get(server.address(), "/kv/k").body();
     }

@@ -13,6 +13,7 @@ import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestNodes;
 import io.raftctl.service.Logins;
 import io.raftctl.service.store.Retention;
 import io.raftctl.testing.FreePorts;
@@ -94,7 +95,7 @@ class FlagSettingsTest {
             "heartbeat-interval", "20",
             "listen-client-urls", "http://127.0.0.1:0",
             "advertise-client-urls", "http://127.0.0.1:0");
-    try (NodeServer server = NodeServer.start(founder, _ -> {})) {
+    try (NodeServer server = TestNodes.start(founder, _ -> {})) {
       server.led().join();
       String learner = "{\"peerURLs\":[\"http://%s\"],\"isLearner\":true}".formatted(own);
       assertThat(Requests.post(server.address(), "/v3/cluster/member/add", learner).body())
@@ -232,7 +233,7 @@ class FlagSettingsTest {
     assertThatThrownBy(() -> settings("discovery-srv", "example.org"))
         .hasMessageContaining("does not support --discovery-srv");
     String port = "http://" + FreePorts.address();
-    NodeServer.start(
+    TestNodes.start(
             settings(
                 "listen-peer-urls", port,
                 "listen-client-urls", "http://127.0.0.1:0",

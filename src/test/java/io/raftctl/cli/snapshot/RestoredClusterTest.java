@@ -18,6 +18,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.store.keyspace.Request;
@@ -246,7 +247,7 @@ class RestoredClusterTest {
   }
 
   private NodeServer start(String id, SortedMap<NodeId, Address> peers) throws Exception {
-    return NodeServer.start(
+    return TestNodes.start(
         TestSettings.plain(
             "new",
             new NodeId(id),

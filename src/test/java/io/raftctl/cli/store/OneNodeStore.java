@@ -7,6 +7,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -33,7 +34,7 @@ public final class OneNodeStore implements AutoCloseable {
     NodeId id = new NodeId("1");
     Address address = new Address("127.0.0.1", FreePorts.choose(1).getFirst());
     server =
-        NodeServer.start(
+        TestNodes.start(
             TestSettings.plain(
                 cluster,
                 id,

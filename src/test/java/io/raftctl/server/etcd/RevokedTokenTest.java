@@ -22,6 +22,7 @@ import io.raftctl.proto.etcd.UnlockRequest;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.Requests;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestServer;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.testing.Await;
@@ -48,7 +49,7 @@ class RevokedTokenTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = NodeServer.start(TestServer.alone(folder), _ -> {});
+    server = TestNodes.start(TestServer.alone(folder), _ -> {});
     channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()));
     String create = "{\"hash\": \"%s\", \"roles\": \"write\"}".formatted(Tokens.hash(token));
     Await.until("there is a token", () -> post("/v1/tokens", create) == 200);

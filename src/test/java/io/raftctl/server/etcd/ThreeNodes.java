@@ -6,6 +6,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -49,7 +50,7 @@ final class ThreeNodes implements AutoCloseable {
     }
     try {
       for (NodeId node : members.keySet()) {
-        servers.add(NodeServer.start(settings(node), _ -> {}));
+        servers.add(TestNodes.start(settings(node), _ -> {}));
       }
     } catch (StartException e) {
       close();
@@ -100,7 +101,7 @@ final class ThreeNodes implements AutoCloseable {
   void restart(int node) throws StartException {
     stop(node);
     NodeId id = List.copyOf(members.keySet()).get(node);
-    servers.set(node, NodeServer.start(settings(id), _ -> {}));
+    servers.set(node, TestNodes.start(settings(id), _ -> {}));
   }
 
   /// The addresses of all nodes, for clients.

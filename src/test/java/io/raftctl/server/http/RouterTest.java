@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.api.CommandSize;
+import io.raftctl.page.LoginPage;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -95,7 +96,7 @@ class RouterTest {
             .apply(2, new AccessChange.CreateToken(tokenOf(limited, "app/")))
             .table();
     AccessControl access = TestAccess.of(node, true, _ -> {});
-    Login login = new Login(access, () -> HttpProblems.line(200, "the page"));
+    Login login = new Login(access, () -> HttpProblems.line(200, "the page"), LoginPage::html);
     routes =
         new Router(
             table(login),

@@ -6,6 +6,7 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
 import io.raftctl.server.StartException;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class ServedCluster implements AutoCloseable {
             false,
             64 << 20,
             null);
-    nodes.put(id, NodeServer.start(TestSettings.withPaper(settings, isPaper), _ -> {}));
+    nodes.put(id, TestNodes.start(TestSettings.withPaper(settings, isPaper), _ -> {}));
   }
 
   void stop(String id) {

@@ -15,6 +15,7 @@ import io.raftctl.linearizability.Verdict;
 import io.raftctl.linearizability.format.HistoryFormat;
 import io.raftctl.linearizability.format.HistoryLines;
 import io.raftctl.server.NodeServer;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
@@ -47,7 +48,7 @@ class WorkersTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = NodeServer.start(TestServer.alone(folder.resolve("data")), _ -> {});
+    server = TestNodes.start(TestServer.alone(folder.resolve("data")), _ -> {});
     endpoints = new Endpoints(List.of(new Address("127.0.0.1", server.address().port())), "-e");
     others = new ClusterClient(endpoints, TIMEOUT, new ClientSession());
   }
