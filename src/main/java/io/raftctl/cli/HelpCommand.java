@@ -4,7 +4,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.learn.Glossary;
+import io.raftctl.lab.learn.Glossary;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -39,7 +39,7 @@ import io.raftctl.cli.submit.OutcomeCommand;
 import io.raftctl.cli.submit.SubmitCommand;
 import io.raftctl.cli.submit.WriteCommand;
 import io.raftctl.cli.torture.TortureCommand;
-import io.raftctl.cluster.FaultKeeper;
+import io.raftctl.lab.cluster.FaultKeeper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -52,10 +52,10 @@ class ArchitectureTest {
             .map(JavaClass::getPackageName)
             .toList();
 
-    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.simulation");
+    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.lab.simulation");
     assertThat(rules.getAllSubclasses())
         .extracting(JavaClass::getName)
-        .containsExactly("io.raftctl.simulation.MissingRule$RulesOfNode");
+        .containsExactly("io.raftctl.lab.simulation.MissingRule$RulesOfNode");
     assertThat(rules.getFields()).allMatch(it -> it.getModifiers().contains(JavaModifier.FINAL));
     assertThat(Layers.allowed("server")).contains("node").doesNotContain("simulation");
   }

@@ -10,7 +10,7 @@ import io.raftctl.cli.scenario.ScenarioCommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.scenario.BuiltInScenarios;
+import io.raftctl.lab.scenario.BuiltInScenarios;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

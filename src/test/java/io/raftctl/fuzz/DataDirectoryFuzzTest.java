@@ -2,6 +2,7 @@ package io.raftctl.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.HardState;
@@ -9,7 +10,6 @@ import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.StorageException;

@@ -3,6 +3,7 @@ package io.raftctl.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.raft.Entry;
@@ -11,7 +12,6 @@ import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;

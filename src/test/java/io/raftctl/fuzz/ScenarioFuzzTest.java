@@ -3,9 +3,9 @@ package io.raftctl.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.scenario.ScenarioCluster;
-import io.raftctl.script.Interpreter;
-import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.lab.scenario.ScenarioCluster;
+import io.raftctl.lab.script.Interpreter;
+import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.testing.LongRun;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package io.raftctl.mutants;
 
-import io.raftctl.simulation.Simulation;
-import io.raftctl.simulation.SimulationFailure;
+import io.raftctl.lab.simulation.Simulation;
+import io.raftctl.lab.simulation.SimulationFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.raftctl.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.scenario.BuiltInScenarios;
+import io.raftctl.lab.scenario.BuiltInScenarios;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
 import java.io.IOException;

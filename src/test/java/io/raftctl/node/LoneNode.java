@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
@@ -13,7 +14,6 @@ import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotWork;
 import io.raftctl.raft.members.FormatVersion;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.ExternalMachine;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.SessionCommand;

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.ConfigurationFormat;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
-import io.raftctl.cluster.MachineFaultsClient;
+import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;

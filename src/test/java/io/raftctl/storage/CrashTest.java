@@ -2,8 +2,8 @@ package io.raftctl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.HardState;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package io.raftctl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

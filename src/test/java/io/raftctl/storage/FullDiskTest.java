@@ -3,13 +3,13 @@ package io.raftctl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.raftctl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

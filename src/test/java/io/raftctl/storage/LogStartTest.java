@@ -3,8 +3,8 @@ package io.raftctl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.HardState;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.LogStart;
 import java.io.IOException;

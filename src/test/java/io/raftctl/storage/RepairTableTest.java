@@ -2,6 +2,7 @@ package io.raftctl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.HardState;
@@ -14,7 +15,6 @@ import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.repair.Damage.Prospect;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;

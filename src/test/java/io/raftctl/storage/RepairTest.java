@@ -3,12 +3,12 @@ package io.raftctl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.DamagedEntryException;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.log.LogStart;
 import io.raftctl.storage.log.SegmentedLog;
 import io.raftctl.storage.offline.Verification;

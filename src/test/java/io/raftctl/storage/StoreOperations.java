@@ -2,13 +2,13 @@ package io.raftctl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
-import io.raftctl.simulation.disk.SimulatedDisk;
-import io.raftctl.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.storage.log.SegmentedLog;
 import java.util.ArrayList;
 import java.util.List;

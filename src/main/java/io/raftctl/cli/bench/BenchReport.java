@@ -2,13 +2,13 @@ package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.benchmark.ClusterTimes;
-import io.raftctl.benchmark.CommandTimes;
-import io.raftctl.benchmark.Timings;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
+import io.raftctl.lab.benchmark.ClusterTimes;
+import io.raftctl.lab.benchmark.CommandTimes;
+import io.raftctl.lab.benchmark.Timings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,13 +3,13 @@ package io.raftctl.cli.bench;
 import static io.raftctl.cli.bench.BenchReport.rounded;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.benchmark.Comparison;
-import io.raftctl.benchmark.Comparison.Spread;
-import io.raftctl.benchmark.LoadResult;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
+import io.raftctl.lab.benchmark.Comparison;
+import io.raftctl.lab.benchmark.Comparison.Spread;
+import io.raftctl.lab.benchmark.LoadResult;
 import java.util.List;
 
 /// Prints the results of a load on two clusters.

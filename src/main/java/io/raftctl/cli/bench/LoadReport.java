@@ -1,14 +1,14 @@
 package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.benchmark.ClusterLauncher;
-import io.raftctl.benchmark.Load;
-import io.raftctl.benchmark.LoadResult;
-import io.raftctl.benchmark.Samples;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
+import io.raftctl.lab.benchmark.ClusterLauncher;
+import io.raftctl.lab.benchmark.Load;
+import io.raftctl.lab.benchmark.LoadResult;
+import io.raftctl.lab.benchmark.Samples;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

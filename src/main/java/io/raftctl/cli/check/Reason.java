@@ -1,12 +1,12 @@
 package io.raftctl.cli.check;
 
-import io.raftctl.linearizability.History;
-import io.raftctl.linearizability.History.TimeUnit;
-import io.raftctl.linearizability.Operation;
-import io.raftctl.linearizability.Operation.Function;
-import io.raftctl.linearizability.Value;
-import io.raftctl.linearizability.Verdict.Illegal;
-import io.raftctl.linearizability.model.Models;
+import io.raftctl.lab.linearizability.History;
+import io.raftctl.lab.linearizability.History.TimeUnit;
+import io.raftctl.lab.linearizability.Operation;
+import io.raftctl.lab.linearizability.Operation.Function;
+import io.raftctl.lab.linearizability.Value;
+import io.raftctl.lab.linearizability.Verdict.Illegal;
+import io.raftctl.lab.linearizability.model.Models;
 import java.util.List;
 import java.util.regex.Pattern;
 

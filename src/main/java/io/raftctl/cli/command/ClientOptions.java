@@ -6,7 +6,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.cluster.ClusterCertificates;
+import io.raftctl.lab.cluster.ClusterCertificates;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.Tokens;
 import java.io.IOException;

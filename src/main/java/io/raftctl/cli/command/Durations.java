@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.api.FaultLimits;
-import io.raftctl.script.Times;
+import io.raftctl.lab.script.Times;
 import java.math.BigDecimal;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;

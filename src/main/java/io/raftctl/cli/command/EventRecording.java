@@ -2,8 +2,8 @@ package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cluster.NodeProcess.State;
-import io.raftctl.page.ClusterPage;
+import io.raftctl.lab.cluster.NodeProcess.State;
+import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.server.live.EventSink;
 import io.raftctl.server.live.KeptEvents;
 import io.raftctl.server.live.LiveEvents;

@@ -11,7 +11,7 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.events.Event;
 import io.raftctl.events.EventParser;
-import io.raftctl.page.explanation.ExplainedRun;
+import io.raftctl.lab.page.explanation.ExplainedRun;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;

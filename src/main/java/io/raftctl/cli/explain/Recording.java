@@ -4,7 +4,7 @@ import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.events.Event;
-import io.raftctl.page.RecordedPage;
+import io.raftctl.lab.page.RecordedPage;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;

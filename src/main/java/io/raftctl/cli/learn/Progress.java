@@ -2,8 +2,8 @@ package io.raftctl.cli.learn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.cluster.ClusterRegistry;
-import io.raftctl.learn.Course;
+import io.raftctl.lab.cluster.ClusterRegistry;
+import io.raftctl.lab.learn.Course;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

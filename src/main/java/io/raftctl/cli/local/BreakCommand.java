@@ -10,9 +10,9 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.cluster.ClusterDescription;
-import io.raftctl.cluster.FaultRequests;
-import io.raftctl.script.Times;
+import io.raftctl.lab.cluster.ClusterDescription;
+import io.raftctl.lab.cluster.FaultRequests;
+import io.raftctl.lab.script.Times;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class BreakCommand extends Subcommand {
   private final @Nullable OptionSpec lasts;
   private final LocalClusterOption target;
 
-  /// @param verb one of [io.raftctl.script.ShellFaults#NAMES]
+  /// @param verb one of [io.raftctl.lab.script.ShellFaults#NAMES]
   public BreakCommand(String verb) {
     this.verb = verb;
     this.nodes =

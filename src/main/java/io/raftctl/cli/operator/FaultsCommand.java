@@ -15,7 +15,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
-import io.raftctl.script.Times;
+import io.raftctl.lab.script.Times;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

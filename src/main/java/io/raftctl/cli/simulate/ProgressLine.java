@@ -1,8 +1,8 @@
 package io.raftctl.cli.simulate;
 
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.simulation.coverage.Coverage;
-import io.raftctl.simulation.script.Script;
+import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.script.Script;
 import java.time.Duration;
 import java.util.Locale;
 

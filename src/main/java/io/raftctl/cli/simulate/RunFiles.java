@@ -3,9 +3,9 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.cli.command.PageFile;
-import io.raftctl.simulation.coverage.Coverage;
-import io.raftctl.simulation.observers.ClientHistory;
-import io.raftctl.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.observers.ClientHistory;
+import io.raftctl.lab.simulation.observers.RunObservers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.raftctl.cli.simulate;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.benchmark.CpuTime;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.simulation.SimulationFailure;
-import io.raftctl.simulation.coverage.Coverage;
-import io.raftctl.simulation.coverage.Mark;
+import io.raftctl.lab.benchmark.CpuTime;
+import io.raftctl.lab.simulation.SimulationFailure;
+import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.coverage.Mark;
 import java.time.Duration;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;

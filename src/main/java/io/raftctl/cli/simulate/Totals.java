@@ -1,6 +1,6 @@
 package io.raftctl.cli.simulate;
 
-import io.raftctl.simulation.Simulation;
+import io.raftctl.lab.simulation.Simulation;
 
 /// The totals of all seeds of a run.
 ///

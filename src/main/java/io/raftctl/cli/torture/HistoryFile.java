@@ -2,9 +2,9 @@ package io.raftctl.cli.torture;
 
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.FileErrors;
-import io.raftctl.linearizability.History;
-import io.raftctl.linearizability.Operation;
-import io.raftctl.linearizability.format.HistoryLines;
+import io.raftctl.lab.linearizability.History;
+import io.raftctl.lab.linearizability.Operation;
+import io.raftctl.lab.linearizability.format.HistoryLines;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

@@ -3,11 +3,11 @@ package io.raftctl.cli.bench;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.benchmark.Load;
-import io.raftctl.benchmark.LoadResult;
-import io.raftctl.benchmark.Samples;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.lab.benchmark.Load;
+import io.raftctl.lab.benchmark.LoadResult;
+import io.raftctl.lab.benchmark.Samples;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.simulation.Simulation;
+import io.raftctl.lab.simulation.Simulation;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -2,7 +2,7 @@ package io.raftctl.cli.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.coverage.Coverage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import com.grack.nanojson.JsonParserException;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.simulation.fault.Rule;
+import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.simulation.BrokenWorld;
+import io.raftctl.lab.simulation.BrokenWorld;
 import io.raftctl.testing.LongRun;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

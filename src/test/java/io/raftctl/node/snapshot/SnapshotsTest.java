@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -12,7 +13,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.SnapshotChunk;
 import io.raftctl.raft.SnapshotWork;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.SessionCommand;

@@ -2,6 +2,7 @@ package io.raftctl.node.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -9,7 +10,6 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.api.CommandSize;
-import io.raftctl.page.LoginPage;
+import io.raftctl.lab.page.LoginPage;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;

@@ -2,10 +2,10 @@ package io.raftctl.storage.offline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;

@@ -3,6 +3,8 @@ package io.raftctl.storage.offline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
@@ -12,8 +14,6 @@ import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.OmittedConfiguration;
 import io.raftctl.raft.members.RestoreEntry;
-import io.raftctl.simulation.disk.SimulatedDisk;
-import io.raftctl.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;

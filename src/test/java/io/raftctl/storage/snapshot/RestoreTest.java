@@ -3,9 +3,9 @@ package io.raftctl.storage.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
-import io.raftctl.simulation.disk.SimulatedDisk;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.RestoreOptions;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.simulation.disk.SimulatedDisk;
-import io.raftctl.simulation.disk.SimulatedDisk.SimulatedCrash;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.PassingDisk;
 import io.raftctl.storage.StorageException;

@@ -1,0 +1,72 @@
+package io.raftctl.lab.benchmark;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.lab.cluster.ClusterCertificates;
+import io.raftctl.lab.cluster.ClusterDirectory;
+import io.raftctl.lab.cluster.ClusterPlan;
+import io.raftctl.lab.cluster.ClusterRegistry;
+import io.raftctl.lab.cluster.LocalCluster;
+import io.raftctl.lab.cluster.NodeProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+
+/// Starts temporary clusters for `bench` and `torture`.
+///
+/// @param purpose the first word of the clusters' names
+/// @param nodes the number of nodes of each cluster
+/// @param parent the directory for the data. The system's temporary directory is often not on the
+///   disk that should be measured
+/// @param program how a node is started
+/// @param registry lists the clusters while they run
+/// @param tls whether the clusters use TLS
+public record ClusterLauncher(
+    String purpose,
+    int nodes,
+    Path parent,
+    NodeProgram program,
+    ClusterRegistry registry,
+    boolean tls) {
+  /// Starts a cluster, and returns once every node serves. The cluster ends with this process.
+  public TemporaryCluster start() throws ClusterException {
+    // The process id makes the name unique among running clusters.
+    String name = purpose + "-" + ProcessHandle.current().pid();
+    ClusterPlan plan =
+        new ClusterPlan(
+            name,
+            ClusterDirectory.of(parent),
+            OptionalInt.of(nodes),
+            OptionalInt.empty(),
+            true,
+            false);
+    plan.check(); // Before a directory is created.
+    return new TemporaryCluster(
+        LocalCluster.start(
+            plan.in(directory()), registry, program, ClusterCertificates.preparation(tls)));
+  }
+
+  /// The type of the data's file system. On `tmpfs` a sync costs nothing.
+  public String fileSystem() {
+    try {
+      return Files.getFileStore(parent).type();
+    } catch (IOException e) {
+      return "unknown";
+    }
+  }
+
+  private ClusterDirectory directory() throws ClusterException {
+    if (!Files.isDirectory(parent)) {
+      throw ClusterException.local(
+          "there is no directory " + parent, "choose another one with --data");
+    }
+    try {
+      return ClusterDirectory.of(Files.createTempDirectory(parent, "raftctl-" + purpose + "-"));
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "cannot create a directory in " + parent + ": " + FileErrors.reason(e),
+          "choose another one with --data");
+    }
+  }
+}

@@ -1,0 +1,196 @@
+package io.raftctl.lab.benchmark;
+
+import io.grpc.StatusRuntimeException;
+import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
+import io.raftctl.api.Problem;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.Outcome;
+import io.raftctl.client.stream.StreamClient;
+import io.raftctl.proto.etcd.StatusResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a load on a cluster and measures the results.
+///
+/// ```
+/// one write -> every key once (if there are reads) -> warm-up -> measured time -> last answers
+/// ```
+///
+/// The latencies include those of requests in flight at the end of the measured time, so that a
+/// stall at the end shows.
+public final class LoadRun {
+  private static final Duration LEADER_PAUSE = Duration.ofMillis(100);
+
+  private final Load load;
+  private final @Nullable TemporaryCluster own;
+  private final LoadProgress progress;
+  private final Samples events = new Samples();
+
+  /// The node of `own` that leads at the start.
+  private String leader = "";
+
+  /// @param own the cluster, if this process has started it and so knows its processes
+  public LoadRun(Load load, @Nullable TemporaryCluster own) {
+    this.load = load;
+    this.own = own;
+    this.progress = new LoadProgress(load.readsPercent() == 0 ? 0 : load.keys());
+  }
+
+  /// Runs the load to its end, once.
+  ///
+  /// @param timeout of each request
+  /// @throws ClusterException if the cluster does not accept the first write
+  public LoadResult run(Endpoints endpoints, Duration timeout)
+      throws ClusterException, InterruptedException {
+    leader = own == null ? "" : own.awaitSettled().id();
+    return load.isEtcd() ? runAsEtcd(endpoints, timeout) : runOnStreams(endpoints, timeout);
+  }
+
+  private LoadResult runOnStreams(Endpoints endpoints, Duration timeout)
+      throws ClusterException, InterruptedException {
+    List<StreamClient> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < load.connections(); i++) {
+        clients.add(new StreamClient(endpoints, timeout));
+      }
+      List<Connection> connections = clients.stream().map(Connection::of).toList();
+      writeOnce(connections.getFirst());
+      return over(connections);
+    } finally {
+      clients.forEach(StreamClient::close);
+    }
+  }
+
+  /// The first connection goes to the leader, and the others to all nodes in turn.
+  private LoadResult runAsEtcd(Endpoints endpoints, Duration timeout)
+      throws ClusterException, InterruptedException {
+    List<Address> nodes = leaderFirst(endpoints, timeout);
+    List<EtcdConnection> all = new ArrayList<>();
+    try {
+      for (int i = 0; i < load.connections(); i++) {
+        all.add(new EtcdConnection(nodes.get(i % nodes.size()), load, timeout));
+      }
+      List<Connection> connections = List.copyOf(all);
+      writeOnce(connections.getFirst());
+      if (load.watchers() > 0) {
+        all.add(new EtcdConnection(nodes.getFirst(), load, timeout));
+        new Watchers(all.getLast(), progress, events).create(load.watchers(), timeout);
+      }
+      return over(connections);
+    } finally {
+      all.forEach(EtcdConnection::close);
+    }
+  }
+
+  /// The nodes that know a leader. The leader comes first, if it is among them.
+  private List<Address> leaderFirst(Endpoints endpoints, Duration timeout)
+      throws ClusterException, InterruptedException {
+    Deadline deadline = Deadline.after(timeout);
+    Problem problem =
+        Problem.unavailable("the cluster has no leader", "start a majority of its nodes");
+    List<Address> nodes = new ArrayList<>();
+    do {
+      for (Address node : endpoints.all()) {
+        try (EtcdConnection connection = new EtcdConnection(node, load, timeout)) {
+          try {
+            StatusResponse status = connection.status();
+            boolean leads = status.getLeader() == status.getHeader().getMemberId();
+            if (status.getLeader() != 0 || !nodes.isEmpty()) {
+              nodes.add(leads ? 0 : nodes.size(), node);
+            }
+          } catch (StatusRuntimeException e) {
+            problem = connection.problem(e.getStatus());
+          }
+        }
+      }
+      if (!nodes.isEmpty()) {
+        return nodes;
+      }
+      Thread.sleep(LEADER_PAUSE);
+    } while (!deadline.isOver());
+    throw new ClusterException(problem);
+  }
+
+  private void writeOnce(Connection connection) throws ClusterException, InterruptedException {
+    switch (FirstWrite.attempt(connection, new Commands(load, 0).put(0))) {
+      case Outcome.Done done when done.ok() -> {}
+      case Outcome.Done done ->
+          throw ClusterException.negative(
+              "the cluster refused a write: " + done.reply(),
+              "bench needs a state machine that knows 'put'");
+      case Outcome.NotApplied refused -> throw new ClusterException(refused.problem());
+      case Outcome.Indeterminate unknown ->
+          throw load.isEtcd()
+              ? ClusterException.indeterminate(unknown.reason(), "try again")
+              : new ClusterException(unknown.problem());
+    }
+  }
+
+  /// Runs the load over existing connections. When this method ends, the clients send no further
+  /// requests. Otherwise the connections could not be closed.
+  LoadResult over(List<Connection> connections) throws InterruptedException {
+    try {
+      return measure(connections);
+    } finally {
+      progress.end();
+    }
+  }
+
+  private Duration nodesCpu() {
+    return own == null ? Duration.ZERO : own.cpuOfAll();
+  }
+
+  private Duration leaderCpu() {
+    return own == null ? Duration.ZERO : own.cpu().getOrDefault(leader, Duration.ZERO);
+  }
+
+  private LoadResult measure(List<Connection> connections) throws InterruptedException {
+    List<ClosedLoop> loops = new ArrayList<>();
+    int count = connections.size();
+    for (int i = 0; i < count; i++) {
+      int clients = load.clients() / count + (i < load.clients() % count ? 1 : 0);
+      Commands commands = new Commands(load, i + 1L);
+      loops.add(new ClosedLoop(connections.get(i), commands, progress, clients));
+    }
+    loops.forEach(ClosedLoop::start);
+    progress.awaitFilled();
+    Thread.sleep(load.warmUp());
+    Duration clientCpu = CpuTime.ofThisProcess();
+    Duration cpu = nodesCpu();
+    Duration leaderCpu = leaderCpu();
+    long start = System.nanoTime();
+    progress.measure();
+    Thread.sleep(load.time());
+    progress.end();
+    Duration measured = Duration.ofNanos(System.nanoTime() - start);
+    leaderCpu = leaderCpu().minus(leaderCpu);
+    cpu = nodesCpu().minus(cpu);
+    clientCpu = CpuTime.ofThisProcess().minus(clientCpu);
+
+    List<Long> resident = own == null ? List.of() : own.residentBytes();
+    Samples writes = new Samples();
+    Samples reads = new Samples();
+    long gap = 0;
+    for (ClosedLoop loop : loops) {
+      loop.awaitEnd();
+      writes.add(loop.writes());
+      reads.add(loop.reads());
+      gap = Math.max(gap, loop.longestGapNanos());
+    }
+    return new LoadResult(
+        load,
+        measured,
+        writes,
+        reads,
+        events,
+        Duration.ofNanos(gap),
+        clientCpu,
+        cpu,
+        leaderCpu,
+        resident);
+  }
+}

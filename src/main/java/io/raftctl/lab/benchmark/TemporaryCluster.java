@@ -1,0 +1,86 @@
+package io.raftctl.lab.benchmark;
+
+import io.raftctl.api.Observation;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.lab.cluster.LocalCluster;
+import io.raftctl.lab.cluster.NodeDescription;
+import io.raftctl.lab.cluster.NodeProcess;
+import io.raftctl.lab.cluster.ProcessIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// A cluster that is deleted when it is closed, or when this process ends.
+public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
+  private static final Duration SETTLED_TIMEOUT = Duration.ofSeconds(30);
+
+  public Endpoints endpoints() {
+    return Endpoints.parse(String.join(",", cluster.endpoints()), "bench");
+  }
+
+  /// The processor time of each node since its start, by node id.
+  public Map<String, Duration> cpu() {
+    Map<String, Duration> cpu = new TreeMap<>();
+    for (NodeDescription node : cluster.description().nodes()) {
+      ProcessIdentity process = node.process();
+      if (process != null) {
+        cpu.put(node.id(), CpuTime.of(process.pid()));
+      }
+    }
+    return cpu;
+  }
+
+  public Duration cpuOfAll() {
+    return cpu().values().stream().reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /// The resident memory of each node; empty on a system other than Linux.
+  List<Long> residentBytes() {
+    List<Long> bytes = new ArrayList<>();
+    for (NodeDescription node : cluster.description().nodes()) {
+      ProcessIdentity process = node.process();
+      if (process != null) {
+        try {
+          Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
+              .filter(line -> line.startsWith("VmRSS:"))
+              .forEach(line -> bytes.add(Long.parseLong(line.replaceAll("\\D", "")) << 10));
+        } catch (IOException e) {
+          return List.of();
+        }
+      }
+    }
+    return bytes;
+  }
+
+  /// Waits until all nodes follow one leader and have all its entries.
+  public NodeProcess awaitSettled() throws ClusterException {
+    List<String> nodes = cluster.ids();
+    Observation view = cluster.await(it -> it.converged(nodes), SETTLED_TIMEOUT);
+    return view.leader()
+        .map(Observation.Leader::id)
+        .flatMap(cluster::node)
+        .orElseThrow(
+            () ->
+                ClusterException.unavailable(
+                    "the cluster has no leader", "try again on a machine with less load"));
+  }
+
+  /// Ends the nodes and deletes their data, also after an interrupt.
+  @Override
+  public void close() throws ClusterException {
+    boolean interrupted = Thread.interrupted();
+    try {
+      cluster.close();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

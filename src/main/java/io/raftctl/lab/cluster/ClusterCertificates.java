@@ -1,0 +1,140 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.api.Problem;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.security.CertificateAuthority;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.TlsFiles;
+import io.raftctl.security.TlsIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/// The certificates of a local cluster that uses TLS. They are in the folder `tls` of its
+/// directory, with their authority.
+public final class ClusterCertificates {
+  private static final String CLIENT = "client";
+
+  private final Path folder;
+
+  /// @param directory the directory of the cluster
+  public ClusterCertificates(Path directory) {
+    this.folder = directory.resolve("tls");
+  }
+
+  /// Whether the cluster uses TLS.
+  public boolean exist() {
+    return Files.exists(authority());
+  }
+
+  private Path authority() {
+    return file(CertificateAuthority.NAME, "crt");
+  }
+
+  private Path file(String name, String ending) {
+    return folder.resolve(name + "." + ending);
+  }
+
+  /// Makes the cluster use TLS from its next start on.
+  public void create() throws ClusterException {
+    if (!exist()) {
+      try {
+        issue(
+            CertificateAuthority.create(folder), CLIENT, CertifiedName.ofClient(CLIENT, Set.of()));
+      } catch (IOException e) {
+        throw FileErrors.failed("cannot make certificates", e);
+      }
+    }
+  }
+
+  /// The certificates get the same lifetime as a new authority, because local clusters are for
+  /// tests and nobody renews their certificates.
+  private static void issue(CertificateAuthority authority, String name, CertifiedName names)
+      throws IOException {
+    authority.issue(name, names, CertificateAuthority.LIFE);
+  }
+
+  /// Makes a new cluster use TLS if that is wanted.
+  public static LocalCluster.Preparation preparation(boolean tls) {
+    return tls
+        ? cluster -> new ClusterCertificates(cluster.directory()).create()
+        : LocalCluster.Preparation.NONE;
+  }
+
+  /// The options of a node for TLS; none if the cluster uses plain text. A node gets its
+  /// certificate at its first start.
+  List<String> options(String node) throws ClusterException {
+    if (!exist()) {
+      return List.of();
+    }
+    if (!Files.exists(file(node, "crt"))) {
+      try {
+        issue(
+            CertificateAuthority.open(folder),
+            node,
+            CertifiedName.ofNode(node, List.of(LocalCluster.HOST, "localhost")));
+      } catch (IOException e) {
+        Problem problem = FileErrors.problem(e);
+        throw ClusterException.local(
+            "cannot make a certificate for node " + node + ": " + problem.message(),
+            problem.hint().isEmpty() ? "restore the files in " + folder : problem.hint());
+      }
+    }
+    return List.of(
+        "--tls-ca=" + authority(),
+        "--tls-cert=" + file(node, "crt"),
+        "--tls-key=" + file(node, "key"));
+  }
+
+  /// The variables with which a shell uses the client's certificate; empty for plain text.
+  String variables() {
+    return exist()
+        ? " RAFTCTL_TLS_CA=%s RAFTCTL_TLS_CERT=%s RAFTCTL_TLS_KEY=%s"
+            .formatted(
+                quoted(authority()), quoted(file(CLIENT, "crt")), quoted(file(CLIENT, "key")))
+        : "";
+  }
+
+  private static String quoted(Path file) {
+    String path = file.toAbsolutePath().toString();
+    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+  }
+
+  private void copyFrom(TlsFiles other) throws ClusterException {
+    try {
+      Files.createDirectories(folder);
+      for (String name : List.of(CertificateAuthority.NAME, CLIENT)) {
+        for (String ending : List.of("key", "crt")) {
+          Path theirs = other.authorities().resolveSibling(name + "." + ending);
+          Files.copy(theirs, file(name, ending));
+        }
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot copy certificates", e);
+    }
+  }
+
+  /// Makes this process use TLS for its connections to the cluster, if the cluster uses TLS.
+  ///
+  /// A process has one identity. If it already uses TLS for another local cluster, and this cluster
+  /// has no certificates, this cluster gets copies of the other's, and the identity stays the same.
+  /// An example is `bench` at the prompt of a cluster with TLS.
+  public void useInProcess() throws ClusterException {
+    TlsIdentity other = TlsIdentity.ofProcess();
+    if (exist()) {
+      TlsFiles files = new TlsFiles(file(CLIENT, "crt"), file(CLIENT, "key"), authority());
+      try {
+        TlsIdentity.useInProcess(TlsIdentity.load(files, _ -> {}));
+      } catch (IOException e) {
+        throw ClusterException.local(
+            String.valueOf(e.getMessage()),
+            "restore the files in " + folder + ", or make the cluster again");
+      }
+    } else if (other != null) {
+      copyFrom(other.files());
+    }
+  }
+}

@@ -1,0 +1,469 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.api.PrivateFiles;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.security.Tokens;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The directory of one local cluster.
+///
+/// ```
+/// cluster.json     the description of the cluster; replaced as a whole at each change
+/// node-1/          the data directory of node 1
+/// node-1.log       the output of its processes
+/// node-1.ready     written by the process once it serves
+/// cluster.lock     locked while cluster.json is changed
+/// program          `store`, or --exec-protocol and, from the second line on, --exec
+/// tls/             certificates and keys, with --tls
+/// faults/          requests to the FaultKeeper, and the ends of timed faults
+/// ```
+public record ClusterDirectory(Path path) {
+  private static final String TEMPORARY = "raftctl-";
+  private static final String DESCRIPTION = "cluster.json";
+  private static final String PROGRAM = "program";
+
+  /// The content of the file `program` for the built-in store. Release 0.1.0 reads it in the same
+  /// way, but writes no file for the store.
+  private static final String STORE = "store";
+
+  private static final String TLS = "tls";
+  private static final String LOCK = "cluster.lock";
+
+  /// The ending of a file that is being written, and then replaces the one without it.
+  private static final String NEW = ".new";
+
+  // The file lock excludes other processes, and this lock excludes other threads of this process.
+  private static final ReentrantLock IN_PROCESS = new ReentrantLock();
+
+  private static final Pattern OURS =
+      Pattern.compile(
+          "node-([0-9]{1,9})(\\.log|\\.ready)?|cluster\\.json\\.new|cluster\\.lock"
+              + "|program(\\.new)?|tls|faults");
+
+  public ClusterDirectory {
+    path = path.toAbsolutePath().normalize();
+  }
+
+  public static ClusterDirectory of(Path path) {
+    return new ClusterDirectory(path);
+  }
+
+  /// Creates a directory in the system's temporary folder.
+  public static ClusterDirectory temporary(String name) throws ClusterException {
+    try {
+      return new ClusterDirectory(Files.createTempDirectory(TEMPORARY + name + "-"));
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot make a temporary directory", e);
+    }
+  }
+
+  /// The directories in `folder` that `temporary` may have created for `owner`.
+  static List<ClusterDirectory> temporaries(Path folder, UserPrincipal owner) throws IOException {
+    List<ClusterDirectory> found = new ArrayList<>();
+    try (DirectoryStream<Path> paths = Files.newDirectoryStream(folder, TEMPORARY + "*")) {
+      for (Path path : paths) {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+            && Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+          found.add(new ClusterDirectory(path));
+        }
+      }
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return found;
+  }
+
+  public Path data(String node) {
+    return path.resolve("node-" + node);
+  }
+
+  /// Lets this process, which runs the nodes, control them also while Auth is on. A token that the
+  /// user has given stays.
+  void useNodeToken() {
+    if (!Tokens.isUsed()) {
+      Tokens.useCurrentInProcess(this::nodeToken);
+    }
+  }
+
+  private @Nullable String nodeToken() {
+    try (Stream<Path> folders = Files.list(path)) {
+      Optional<Path> newest =
+          folders
+              .map(folder -> folder.resolve("node-token"))
+              .filter(Files::exists)
+              .max(Comparator.comparingLong(file -> file.toFile().lastModified()));
+      String token = newest.isPresent() ? Files.readString(newest.get()) : "";
+      return token.isEmpty() ? null : token;
+    } catch (IOException | UncheckedIOException gone) {
+      return null;
+    }
+  }
+
+  public Path log(String node) {
+    return path.resolve("node-" + node + ".log");
+  }
+
+  /// Makes the nodes use this program as their state machine from their next start on.
+  ///
+  /// @param protocol in the form of --exec-protocol
+  public void writeProgram(String command, String protocol) throws ClusterException {
+    replace(PROGRAM, protocol + "\n" + command);
+  }
+
+  /// Makes the nodes keep the built-in store, whatever `RAFTCTL_EXEC` is at later starts.
+  public void writeStore() throws ClusterException {
+    replace(PROGRAM, STORE);
+  }
+
+  /// Whether an earlier start has chosen the state machine.
+  public boolean remembersProgram() {
+    return Files.exists(path.resolve(PROGRAM));
+  }
+
+  /// The program that an earlier start has chosen as the state machine; null if there is none.
+  public @Nullable String program() throws ClusterException {
+    List<String> options = programOptions();
+    return options.isEmpty() ? null : options.get(1);
+  }
+
+  /// The options of `raftctl node` for the program that is the state machine.
+  List<String> programOptions() throws ClusterException {
+    String program = choices().program();
+    if (program == null || program.equals(STORE)) {
+      return List.of();
+    }
+    String[] parts = program.split("\n", 2);
+    if (parts.length < 2) {
+      throw ClusterException.local(
+          path.resolve(PROGRAM) + " is damaged",
+          "name the program with --exec, or delete the file to use the built-in store");
+    }
+    return List.of("--exec", parts[1], "--exec-protocol", parts[0]);
+  }
+
+  /// The choices of one start that count for later ones, too.
+  ///
+  /// @param program the content of the file `program`; null if it is missing
+  /// @param tls whether the folder `tls` exists
+  record Choices(@Nullable String program, boolean tls) {}
+
+  Choices choices() throws ClusterException {
+    Path file = path.resolve(PROGRAM);
+    boolean tls = Files.exists(path.resolve(TLS));
+    try {
+      return new Choices(Files.readString(file), tls);
+    } catch (NoSuchFileException e) {
+      return new Choices(null, tls);
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + file, e);
+    }
+  }
+
+  /// Returns to earlier choices after a failed start.
+  void restore(Choices earlier) throws ClusterException {
+    Choices now = choices();
+    String program = earlier.program();
+    if (program != null && !program.equals(now.program())) {
+      replace(PROGRAM, program);
+    }
+    try {
+      if (program == null) {
+        Files.deleteIfExists(path.resolve(PROGRAM));
+      }
+      if (now.tls() && !earlier.tls()) {
+        deleteTree(path.resolve(TLS));
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove files from " + path, e);
+    }
+  }
+
+  Path faults() {
+    return path.resolve("faults");
+  }
+
+  /// Deletes the requests and timed faults of an earlier run.
+  void clearFaults() throws ClusterException {
+    try {
+      deleteTree(faults());
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove " + faults(), e);
+    }
+  }
+
+  Path readyFile(String node) {
+    return path.resolve("node-" + node + ".ready");
+  }
+
+  /// Creates the directory if it is missing. A directory that has files but no `cluster.json` is
+  /// refused, and stays as it is.
+  ///
+  /// @return whether it was missing
+  boolean prepare() throws ClusterException {
+    boolean missing = Files.notExists(path);
+    try {
+      PrivateFiles.createDirectory(path);
+      // The first write of `cluster.json` may have been interrupted.
+      if (!Files.exists(path.resolve(DESCRIPTION))
+          && !list(path).stream().allMatch(file -> file.endsWith(DESCRIPTION + NEW))) {
+        throw ClusterException.local(
+            path + " contains files that do not belong to a cluster",
+            "choose another directory with --data");
+      }
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "cannot use the directory " + path + ": " + FileErrors.reason(e),
+          "choose another with --data");
+    }
+    if (!Files.isWritable(path)) {
+      throw ClusterException.local(
+          "cannot write to the directory " + path, "choose another with --data");
+    }
+    return missing;
+  }
+
+  /// Deletes the directory if it is empty. A directory that another process uses is not empty.
+  void removeIfEmpty() {
+    try {
+      Files.deleteIfExists(path);
+    } catch (IOException e) {
+      // The directory has files, so it stays. The reason of the failed start matters more.
+    }
+  }
+
+  /// The content of `cluster.json`, or nothing if the file is missing.
+  public Optional<ClusterDescription> read() throws ClusterException {
+    Path file = path.resolve(DESCRIPTION);
+    try {
+      String text = Files.readString(file);
+      ClusterDescription saved = ClusterJson.read(text, path);
+      // A copy keeps its ports: at others, its nodes would mix with those of the original, whose
+      // addresses can be in the log.
+      return Optional.of(
+          isCopy(text, saved) ? saved.stopped().withFounders() : RunningCluster.identified(saved));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + file, e);
+    } catch (IllegalArgumentException e) {
+      throw ClusterException.local(
+          file + " is damaged: " + e.getMessage(), "the data of the nodes are not affected");
+    }
+  }
+
+  /// Whether `cluster.json` was copied from another directory. The processes that it names then
+  /// belong to the original. If the directory was moved instead, there is no original.
+  private boolean isCopy(String text, ClusterDescription saved) {
+    Path original = ClusterJson.writtenIn(text);
+    if (original == null || original.equals(path)) {
+      return false;
+    }
+    try {
+      String originalText = Files.readString(original.resolve(DESCRIPTION));
+      return !Files.isSameFile(original, path)
+          && !Collections.disjoint(
+              ClusterJson.read(originalText, original).processes(), saved.processes());
+    } catch (IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /// Whether there is a readable `cluster.json`.
+  boolean holdsCluster() {
+    try {
+      return read().isPresent();
+    } catch (ClusterException e) {
+      return false;
+    }
+  }
+
+  void write(ClusterDescription description) throws ClusterException {
+    replace(DESCRIPTION, ClusterJson.write(description));
+  }
+
+  /// Replaces a file in one step, so that readers never see a part of it. The new content is synced
+  /// first. A power failure thus leaves the old or the new content.
+  private void replace(String name, String content) throws ClusterException {
+    Path file = path.resolve(name);
+    Path fresh = path.resolve(name + NEW);
+    try {
+      Files.writeString(
+          fresh,
+          content,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.TRUNCATE_EXISTING,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.SYNC);
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } catch (IOException e) {
+      boolean _ = fresh.toFile().delete(); // It may have been written only in part.
+      throw FileErrors.failed("cannot write " + file, e);
+    }
+  }
+
+  /// Computes a new description from the current one.
+  @FunctionalInterface
+  interface Change {
+    ClusterDescription apply(ClusterDescription now) throws ClusterException;
+  }
+
+  /// Changes the description under a lock. This runs on a thread of its own, because Ctrl-C
+  /// interrupts the caller, and an interrupt would close the file during the write.
+  ///
+  /// @param missing the current description if the file is missing
+  ClusterDescription update(Change change, ClusterDescription missing) throws ClusterException {
+    CompletableFuture<ClusterDescription> done = new CompletableFuture<>();
+    Thread.ofPlatform()
+        .name("change of cluster.json")
+        .start(
+            () -> {
+              try {
+                done.complete(updated(change, missing));
+              } catch (ClusterException | RuntimeException | Error e) {
+                done.completeExceptionally(e);
+              }
+            });
+    try {
+      return done.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof ClusterException failure) {
+        throw failure;
+      }
+      throw e;
+    }
+  }
+
+  private ClusterDescription updated(Change change, ClusterDescription missing)
+      throws ClusterException {
+    IN_PROCESS.lock();
+    try (FileChannel file =
+            FileChannel.open(
+                path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock _ = file.lock()) {
+      ClusterDescription changed = change.apply(read().orElse(missing));
+      write(changed);
+      return changed;
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot write to " + path, e);
+    } finally {
+      IN_PROCESS.unlock();
+    }
+  }
+
+  /// The ids of the nodes with data in this directory.
+  List<String> ids() throws ClusterException {
+    try {
+      List<String> ids = new ArrayList<>();
+      for (Path file : list(path)) {
+        Matcher ours = OURS.matcher(file.getFileName().toString());
+        if (ours.matches() && ours.group(1) != null && ours.group(2) == null) {
+          ids.add(ours.group(1));
+        }
+      }
+      return ids;
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + path, e);
+    }
+  }
+
+  /// Deletes the data of a node whose addition or restoration was undone. Its log file stays.
+  void forget(String node) throws ClusterException {
+    try {
+      Files.deleteIfExists(readyFile(node));
+      if (Files.exists(data(node))) {
+        deleteTree(data(node));
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove " + data(node), e);
+    }
+  }
+
+  /// Deletes all files of the cluster, and the directory if it is empty then. Other files stay.
+  void delete() throws ClusterException {
+    delete(_ -> true);
+  }
+
+  /// Deletes all files of the cluster except the output of its nodes.
+  void deleteExceptLogs() throws ClusterException {
+    delete(file -> !file.endsWith(".log"));
+  }
+
+  private void delete(Predicate<String> chosen) throws ClusterException {
+    clear(chosen);
+    try {
+      if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && list(path).isEmpty()) {
+        Files.deleteIfExists(path);
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove " + path, e);
+    }
+  }
+
+  /// Deletes all files of the cluster. The directory stays.
+  void clear() throws ClusterException {
+    clear(_ -> true);
+  }
+
+  private void clear(Predicate<String> chosen) throws ClusterException {
+    if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    try {
+      for (Path ours : list(path)) {
+        String name = ours.getFileName().toString();
+        if (OURS.matcher(name).matches() && chosen.test(name)) {
+          deleteTree(ours);
+        }
+      }
+      // The description is deleted last, so that an interrupted removal can be repeated.
+      Files.deleteIfExists(path.resolve(DESCRIPTION));
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot remove " + path, e);
+    }
+  }
+
+  /// Another process may delete the same files at the same time.
+  private static void deleteTree(Path root) throws IOException {
+    if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path file : list(root)) {
+        deleteTree(file);
+      }
+    }
+    Files.deleteIfExists(root);
+  }
+
+  /// The files in a folder; none if it is missing.
+  private static List<Path> list(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+}

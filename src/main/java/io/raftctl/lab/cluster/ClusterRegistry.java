@@ -1,0 +1,266 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The list of this user's local clusters: one small file for each, which contains the path of the
+/// cluster's directory.
+///
+/// The state of a cluster is only in its own `cluster.json`. If the cluster is gone, its entry is
+/// deleted when the list is next read. A running cluster is found without an entry, too, by its
+/// processes ([RunningCluster]).
+public final class ClusterRegistry {
+  // The file lock excludes other processes, and this lock excludes other threads of this process.
+  private static final ReentrantLock IN_PROCESS = new ReentrantLock();
+
+  private final Path folder;
+
+  public ClusterRegistry(Path folder) {
+    this.folder = folder;
+  }
+
+  /// The registry in `$XDG_STATE_HOME/raftctl/clusters`, by default below `~/.local/state`.
+  public static ClusterRegistry ofUser(Map<String, String> environment) {
+    return new ClusterRegistry(folder(environment));
+  }
+
+  static Path folder(Map<String, String> environment) {
+    return stateFolder(environment).resolve("clusters");
+  }
+
+  /// The folder for the registry and the history of the prompt.
+  public static Path stateFolder(Map<String, String> environment) {
+    String state = environment.get("XDG_STATE_HOME");
+    if (state != null && Path.of(state).isAbsolute()) {
+      return Path.of(state, "raftctl");
+    }
+    String home = environment.getOrDefault("HOME", System.getProperty("user.home", "."));
+    return Path.of(home, ".local", "state", "raftctl");
+  }
+
+  /// An action that needs the registry to stay unchanged, such as taking a free name.
+  public interface Locked<T extends @Nullable Object> {
+    T run() throws ClusterException;
+  }
+
+  /// Runs `work` under the lock of the registry, which all processes of this user share.
+  public <T extends @Nullable Object> T locked(Locked<T> work) throws ClusterException {
+    IN_PROCESS.lock();
+    try {
+      Files.createDirectories(folder);
+      try (FileChannel file =
+              FileChannel.open(
+                  folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileLock _ = file.lock()) {
+        return work.run();
+      }
+    } catch (IOException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw ClusterException.unavailable("interrupted", "");
+      }
+      throw ClusterException.local(
+          "cannot use " + folder + ": " + FileErrors.reason(e),
+          "set XDG_STATE_HOME to a directory that can be written");
+    } finally {
+      IN_PROCESS.unlock();
+    }
+  }
+
+  /// All existing clusters, by name. Deletes entries that are out of date, and restores missing
+  /// entries of detached clusters.
+  public List<ClusterDescription> list() throws ClusterException {
+    List<ClusterDescription> clusters = new ArrayList<>();
+    for (Path entry : entries()) {
+      Optional<ClusterDescription> cluster = resolve(entry);
+      if (cluster.filter(it -> !hasOtherName(it, entry)).isPresent()) {
+        clusters.add(cluster.get());
+      } else {
+        drop(entry);
+      }
+    }
+    for (RunningCluster running : RunningCluster.all()) {
+      ClusterDescription cluster = running.description();
+      if (cluster.detached()
+          && running.registry().equals(folder)
+          && clusters.stream().noneMatch(it -> it.cluster().equals(cluster.cluster()))) {
+        remember(cluster);
+        clusters.add(cluster);
+      }
+    }
+    clusters.sort(
+        Comparator.comparing(ClusterDescription::name)
+            .thenComparing(ClusterDescription::directory));
+    return clusters;
+  }
+
+  /// Whether the cluster has a newer entry, under another name.
+  private boolean hasOtherName(ClusterDescription cluster, Path entry) {
+    Path now = entry(cluster.name(), cluster.directory());
+    return !now.equals(entry) && Files.exists(now);
+  }
+
+  private void remember(ClusterDescription cluster) throws ClusterException {
+    if (ClusterDirectory.of(cluster.directory()).holdsCluster()) {
+      add(cluster.name(), cluster.directory());
+    }
+  }
+
+  /// Finds clusters by name or directory. Several clusters can have the same name, in different
+  /// directories. If the list has no match, this looks for a `cluster.json` in the directory, and
+  /// then for running nodes.
+  public List<ClusterDescription> find(String nameOrDirectory) throws ClusterException {
+    Path directory = Path.of(nameOrDirectory).toAbsolutePath().normalize();
+    List<ClusterDescription> found = new ArrayList<>();
+    for (ClusterDescription cluster : list()) {
+      if (cluster.name().equals(nameOrDirectory) || cluster.directory().equals(directory)) {
+        found.add(cluster);
+      }
+    }
+    if (found.isEmpty() && ClusterDirectory.of(directory).holdsCluster()) {
+      ClusterDirectory.of(directory).read().ifPresent(found::add);
+    }
+    if (found.isEmpty()) {
+      for (RunningCluster running : RunningCluster.all()) {
+        boolean isNamed = running.description().name().equals(nameOrDirectory);
+        if (running.startedIn().equals(directory)
+            || (isNamed && running.registry().equals(folder))) {
+          found.add(running.description());
+        }
+      }
+    }
+    for (ClusterDescription cluster : found) {
+      remember(cluster);
+    }
+    return found;
+  }
+
+  /// Deletes ephemeral clusters in the system's temporary folder whose supervisor was killed.
+  ///
+  /// Most of them have an entry, and are deleted by [#list]. This method also finds those of other
+  /// registries. The start of a new cluster holds the same lock until its `cluster.json` names its
+  /// supervisor, so a new cluster is not deleted.
+  ///
+  /// @return the number of deleted clusters
+  public int deleteAbandoned(Path temporary) throws ClusterException {
+    return locked(
+        () -> {
+          try {
+            UserPrincipal us = Files.getOwner(folder);
+            List<ClusterDirectory> found = ClusterDirectory.temporaries(temporary, us);
+            return (int) found.stream().filter(ClusterRegistry::clearIfAbandoned).count();
+          } catch (IOException e) {
+            return 0; // The next call tries again.
+          }
+        });
+  }
+
+  private static boolean clearIfAbandoned(ClusterDirectory directory) {
+    try {
+      Optional<ClusterDescription> cluster = directory.read().filter(ClusterRegistry::abandoned);
+      // In release 0.1.0, a cluster without a supervisor is between two attempts to start.
+      if (cluster.filter(it -> it.supervisor() != null || it.detached()).isEmpty()) {
+        return false;
+      }
+      directory.delete();
+      return true;
+    } catch (ClusterException e) {
+      return false; // An unreadable cluster stays.
+    }
+  }
+
+  /// Deletes a stopped cluster with all its data.
+  public void delete(ClusterDescription cluster) throws ClusterException {
+    if (cluster.running()) {
+      throw ClusterException.usage(
+          "the cluster " + cluster.name() + " is still running",
+          "end it with: raftctl local-cluster stop " + cluster.name());
+    }
+    ClusterDirectory.of(cluster.directory()).delete();
+    remove(cluster.name(), cluster.directory());
+  }
+
+  void add(String name, Path directory) throws ClusterException {
+    try {
+      Files.createDirectories(folder);
+      Files.writeString(entry(name, directory), directory + "\n");
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "cannot write to " + folder + ": " + FileErrors.reason(e),
+          "set XDG_STATE_HOME to a directory that can be written");
+    }
+  }
+
+  void remove(String name, Path directory) {
+    drop(entry(name, directory));
+  }
+
+  private List<Path> entries() throws ClusterException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(".cluster")).sorted().toList();
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + folder, e);
+    }
+  }
+
+  /// The cluster of an entry, or nothing if it is gone. An ephemeral cluster whose supervisor was
+  /// killed is deleted.
+  private static Optional<ClusterDescription> resolve(Path entry) {
+    try {
+      ClusterDirectory directory = ClusterDirectory.of(Path.of(Files.readString(entry).strip()));
+      Optional<ClusterDescription> cluster = directory.read();
+      if (cluster.filter(ClusterRegistry::abandoned).isPresent()) {
+        directory.delete();
+        return Optional.empty();
+      }
+      return cluster;
+    } catch (IOException | InvalidPathException | ClusterException e) {
+      // An unreadable cluster counts as gone.
+      return Optional.empty();
+    }
+  }
+
+  /// Whether the cluster has ended without the deletion of its directory.
+  ///
+  /// The user may have killed all nodes of a detached cluster, and may start them again. Their
+  /// processes are then missing in `cluster.json`. After a crash, the file still has them.
+  private static boolean abandoned(ClusterDescription cluster) {
+    boolean downOnPurpose =
+        cluster.detached()
+            && cluster.supervisor() == null
+            && cluster.nodes().stream().allMatch(node -> node.process() == null);
+    return cluster.ephemeral() && !cluster.running() && !downOnPurpose;
+  }
+
+  private static void drop(Path entry) {
+    try {
+      Files.deleteIfExists(entry);
+    } catch (IOException e) {
+      // The next call tries again.
+    }
+  }
+
+  private Path entry(String name, Path directory) {
+    String place = HexFormat.of().toHexDigits(directory.toString().hashCode());
+    return folder.resolve(name + "-" + place + ".cluster");
+  }
+}

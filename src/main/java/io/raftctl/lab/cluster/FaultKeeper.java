@@ -1,0 +1,147 @@
+package io.raftctl.lab.cluster;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Deadline;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/// Runs the faults that commands of the shell ask for ([FaultRequests]), and ends [TimedFaults].
+///
+/// A cluster has one keeper, which `cluster.json` names. If the cluster has a supervisor, that is
+/// the keeper, so the nodes that it starts or pauses end with it. A detached cluster gets a process
+/// for this at the first need, which ends with the cluster. So a fault never depends on the process
+/// that asked for it.
+public final class FaultKeeper {
+  /// The command of raftctl that calls [#run] for a detached cluster. It takes the directory.
+  public static final String COMMAND = "keep-faults";
+
+  private static final Duration PAUSE = Duration.ofMillis(25);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration END_MAX = Duration.ofSeconds(5);
+
+  private final ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current());
+  private final LocalCluster cluster;
+  private final ClusterDirectory directory;
+  private final Function<List<String>, JsonObject> faults;
+
+  /// Makes this process the keeper of a cluster.
+  ///
+  /// @param faults runs the words of a request, and returns the reply
+  public FaultKeeper(LocalCluster cluster, Function<List<String>, JsonObject> faults)
+      throws ClusterException {
+    this.cluster = cluster;
+    this.directory = ClusterDirectory.of(cluster.description().directory());
+    this.faults = faults;
+    try {
+      Files.createDirectories(directory.faults());
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot write to " + directory.path(), e);
+    }
+    cluster.listed().change(now -> now.withKeeper(self));
+  }
+
+  /// Calls [#run] on a thread of its own.
+  public void start() {
+    Thread.ofPlatform().name("fault keeper").daemon().start(this::run);
+  }
+
+  /// Works until the cluster ends, or until `cluster.json` no longer names this process.
+  public void run() {
+    boolean isSupervisor = !cluster.description().detached();
+    try {
+      do {
+        Deadline check = Deadline.after(CHECK_INTERVAL);
+        while (!check.isOver() && !cluster.ending()) {
+          work();
+          Thread.sleep(PAUSE);
+        }
+        cluster.catchUp();
+      } while (!cluster.ending() && (isSupervisor || isNamed()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isNamed() {
+    try {
+      return directory
+          .read()
+          .filter(it -> it.keeper() != null && it.keeper().pid() == self.pid())
+          .isPresent();
+    } catch (ClusterException e) {
+      return false;
+    }
+  }
+
+  private void work() {
+    for (String name :
+        Objects.requireNonNullElse(directory.faults().toFile().list(), new String[0])) {
+      try {
+        if (name.endsWith(FaultRequests.ENDING)) {
+          FaultRequests.answer(directory.faults().resolve(name), faults);
+        } else if (name.endsWith(TimedFaults.ENDING)) {
+          cluster.timedFaults().endIfDue(name.replace(TimedFaults.ENDING, ""));
+        }
+      } catch (IOException | ClusterException e) {
+        // A command has withdrawn its request, or a node stays down, which its status shows.
+      }
+    }
+  }
+
+  /// The keeper of a cluster. Starts one if the cluster is detached and has none.
+  static ProcessIdentity require(ClusterDescription cluster) throws ClusterException {
+    ClusterDescription kept =
+        cluster.hasKeeper()
+            ? cluster
+            : ClusterDirectory.of(cluster.directory())
+                .update(now -> now.hasKeeper() ? now : now.withKeeper(spawn(now)), cluster);
+    return Objects.requireNonNull(kept.keeper());
+  }
+
+  private static ProcessIdentity spawn(ClusterDescription cluster) throws ClusterException {
+    if (cluster.state() == ClusterDescription.State.SUPERVISED) {
+      throw ClusterException.unavailable(
+          "the process that runs the cluster " + cluster.name() + " takes no faults now",
+          "try again when the cluster has started, or use its prompt");
+    }
+    if (!cluster.detached()) {
+      throw LocalCluster.isEnding();
+    }
+    List<String> words = JavaNodeProgram.small().raftctl();
+    words.addAll(List.of(COMMAND, cluster.directory().toString()));
+    try {
+      Path folder = Files.createDirectories(ClusterDirectory.of(cluster.directory()).faults());
+      Process process =
+          NodeProcess.inOwnSession(NodeProcess.DETACHED_TRAP, words)
+              .directory(cluster.directory().toFile())
+              .redirectInput(new File("/dev/null"))
+              .redirectErrorStream(true)
+              .redirectOutput(Redirect.appendTo(folder.resolve("keeper.log").toFile()))
+              .start();
+      return ProcessIdentity.of(process.toHandle());
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot start the process that runs the faults", e);
+    }
+  }
+
+  /// Kills the keeper of a detached cluster that is about to stop. The caller has locked
+  /// `cluster.json`, so the keeper is not in the middle of starting a node.
+  ///
+  /// @return the cluster with its nodes, in a state in which it gets no new keeper
+  static ClusterDescription end(ClusterDescription cluster) throws ClusterException {
+    ProcessIdentity keeper = cluster.keeper();
+    if (keeper != null && Signal.KILL.sendTo(keeper)) {
+      var _ = Polling.untilOrFail(END_MAX, () -> !keeper.alive());
+    }
+    return cluster.stopped().withNodes(cluster.nodes());
+  }
+}

@@ -1,0 +1,136 @@
+package io.raftctl.lab.cluster;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.NodeClient;
+import io.raftctl.lab.cluster.observed.NodeProbe;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Injects faults into the disk and the clock of one node. A restart of the node ends them.
+///
+/// @param id the id of the node
+/// @param http its port for operators
+public record MachineFaultsClient(String id, String http) {
+  /// Nodes refuse a longer jump of their clock.
+  public static final Duration JUMP_MAX = Duration.ofDays(1);
+
+  /// The number of times that each fault took effect since the node started.
+  ///
+  /// @param clockReadWrong how often the clock was read while its rate was wrong, plus the number
+  ///   of jumps
+  public record FaultEffects(
+      long syncsFailed, long syncsSlowed, long writesRefused, long clockReadWrong) {}
+
+  /// Makes every sync take this much longer.
+  public void slowSync(Duration by) throws ClusterException {
+    ask("/disk?slowSyncMillis=" + by.toMillis());
+  }
+
+  /// Makes the disk refuse everything that needs more room.
+  public void fillDisk() throws ClusterException {
+    ask("/disk?full=true");
+  }
+
+  /// Makes a sync fail, which ends the node.
+  ///
+  /// @param at the number of the sync from now on; 1 is the next one
+  public void failSync(long at) throws ClusterException {
+    ask("/disk?failSyncAt=" + at);
+  }
+
+  /// Makes the clock jump ahead.
+  ///
+  /// @param by at most [#JUMP_MAX]
+  public void jumpClock(Duration by) throws ClusterException {
+    ask("/clock?jumpMillis=" + by.toMillis());
+  }
+
+  /// Makes the clock run at a wrong rate.
+  ///
+  /// @param rate seconds of this clock in a real second
+  public void driftClock(double rate) throws ClusterException {
+    ask("/clock?rate=" + rate);
+  }
+
+  /// Ends all faults of the disk and the clock. Returns false if the node does not answer; if it is
+  /// down, its restart ends them.
+  public boolean heal() {
+    boolean healed = true;
+    for (String route : new String[] {"/disk?heal=true", "/clock?heal=true"}) {
+      try {
+        operate(http, route);
+      } catch (ClusterException e) {
+        healed = false;
+      }
+    }
+    return healed;
+  }
+
+  /// The error for nodes that have not answered [#heal()].
+  public static ClusterException unhealed(List<String> ids) {
+    return ClusterException.unavailable(
+        "nodes " + String.join(" ", ids) + " may still have disk and clock faults",
+        "restart them, or request /disk?heal=true and /clock?heal=true at their operator ports");
+  }
+
+  /// The effects so far, or nothing if the node does not answer.
+  public Optional<FaultEffects> effects() {
+    try {
+      JsonObject disk = operate(http, "/disk");
+      JsonObject clock = operate(http, "/clock");
+      return Optional.of(
+          new FaultEffects(
+              disk.getLong("syncsFailed"),
+              disk.getLong("syncsSlowed"),
+              disk.getLong("writesRefused"),
+              clock.getLong("readWrong")));
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// The faults in force, in a few words; empty if there are none.
+  public String faultsInForce() throws ClusterException {
+    JsonObject disk = ask("/disk");
+    JsonObject clock = ask("/clock");
+    List<String> words = new ArrayList<>();
+    if (disk.getLong("slowSyncMillis") > 0) {
+      words.add("syncs are slow");
+    }
+    if (disk.getLong("failSyncAt") > 0) {
+      words.add("a later sync fails");
+    }
+    if (disk.getBoolean("full")) {
+      words.add("the disk is full");
+    }
+    if (clock.getDouble("rate", 1) != 1) {
+      words.add("the clock runs at a wrong speed");
+    }
+    return String.join(", ", words);
+  }
+
+  /// Calls a route of a node's port for operators.
+  public static JsonObject operate(String http, String route) throws ClusterException {
+    return NodeClient.at(http, NodeProbe.FAR.timeout()).operate(route);
+  }
+
+  private JsonObject ask(String route) throws ClusterException {
+    try {
+      return operate(http, route);
+    } catch (ClusterException e) {
+      String request = "the request " + route + " to node " + id;
+      throw e.problem().code() == ErrorCode.INDETERMINATE
+          ? ClusterException.indeterminate(
+              request + " may have taken effect: " + e.getMessage(),
+              "restart the node to end the faults of its disk and its clock")
+          : new ClusterException(
+              new Problem(
+                  e.problem().code(), request + " failed: " + e.getMessage(), e.problem().hint()));
+    }
+  }
+}

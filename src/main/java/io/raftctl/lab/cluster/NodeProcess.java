@@ -1,0 +1,496 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.api.Deadline;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One node of a local cluster, and its process if it runs.
+///
+/// The standard input of an attached process is a pipe from its parent. The process ends when that
+/// pipe closes, so it does not outlive a parent that is killed. Any thread may call.
+public final class NodeProcess {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+  /// The exit code of a node that its cluster does not accept as a member.
+  private static final int EXPELLED = 5;
+
+  /// The `--exec-timeout` of the nodes, unless the user's environment has another one. After this
+  /// time without a reply from the state machine's program, the nodes skip the command.
+  private static final String EXEC_TIMEOUT = "10s";
+
+  /// Runs a command in a session of its own, so that no signal to the process group of its parent
+  /// reaches it. `timeout` and a closed terminal send such signals. macOS has no `setsid`.
+  private static final String OWN_SESSION_SHELL =
+      "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
+
+  // Without a session of their own, the nodes share the terminal of their parent, but must ignore
+  // Ctrl-C and Ctrl-Z.
+  private static final String ATTACHED_TRAP = "trap '' INT TSTP; ";
+  static final String DETACHED_TRAP = "trap '' INT TSTP HUP; ";
+
+  /// The settings of `raftctl node` that the user may have set for another node. Nodes of a local
+  /// cluster get theirs by their command lines only. Other settings, such as
+  /// `RAFTCTL_SNAPSHOT_BYTES`, count for all nodes that this process starts.
+  private static final Set<String> SETTINGS =
+      Set.of(
+          "RAFTCTL_BLOCK",
+          "RAFTCTL_CLUSTER",
+          "RAFTCTL_DATA_DIR",
+          "RAFTCTL_EXEC",
+          "RAFTCTL_EXEC_PROTOCOL",
+          "RAFTCTL_FAULTS",
+          "RAFTCTL_HTTP",
+          "RAFTCTL_ID",
+          "RAFTCTL_INSECURE",
+          "RAFTCTL_JOIN",
+          "RAFTCTL_LISTEN",
+          "RAFTCTL_MESSAGE_DELAY",
+          "RAFTCTL_PEERS",
+          "RAFTCTL_READY_FILE",
+          "RAFTCTL_TLS_CA",
+          "RAFTCTL_TLS_CERT",
+          "RAFTCTL_TLS_KEY",
+          "RAFTCTL_TLS_MIN_VERSION",
+          "RAFTCTL_TLS_MODE");
+
+  /// The state of the process.
+  public enum State {
+    RUNNING,
+    PAUSED,
+    DOWN
+  }
+
+  /// Returns the command line for a start in this cluster. May write files that the node needs.
+  @FunctionalInterface
+  interface Command {
+    List<String> in(ClusterDescription cluster) throws ClusterException;
+  }
+
+  /// A request to the node, which a paused process cannot answer.
+  interface Request {
+    void send() throws ClusterException;
+  }
+
+  private static final class Running {
+    final ProcessIdentity identity;
+    final CompletableFuture<OptionalInt> exit;
+    final boolean isChild;
+    volatile boolean endExpected;
+
+    /// Whether this session has paused the process. On Linux, [ProcessStat] says more.
+    volatile boolean paused;
+
+    volatile @Nullable PauseGuard guard;
+
+    /// The requests to send when the pause ends, in their order. Guarded by itself, also while they
+    /// are sent.
+    final List<Request> delayed = new ArrayList<>();
+
+    Running(ProcessIdentity identity, CompletableFuture<OptionalInt> exit, boolean isChild) {
+      this.identity = identity;
+      this.exit = exit;
+      this.isChild = isChild;
+    }
+
+    /// Java reports the end of a process that is no child up to five seconds late.
+    boolean hasEnded() {
+      if (!isChild && !exit.isDone() && !identity.alive()) {
+        exit.complete(OptionalInt.empty());
+      }
+      return exit.isDone();
+    }
+
+    void releaseGuard() {
+      PauseGuard known = guard;
+      guard = null;
+      if (known != null) {
+        known.release();
+      }
+    }
+  }
+
+  private final NodeDescription node;
+  private final ClusterDirectory directory;
+  private final Command command;
+  private final boolean detached;
+  private final BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd;
+  private volatile @Nullable Running running;
+  private volatile long logStart;
+  private volatile boolean logNamed;
+
+  /// @param onUnexpectedEnd called if the process ends without a request from this session, with
+  ///   its exit code if that is known
+  NodeProcess(
+      NodeDescription node,
+      ClusterDirectory directory,
+      Command command,
+      boolean detached,
+      BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd) {
+    this.node = node;
+    this.directory = directory;
+    this.command = command;
+    this.detached = detached;
+    this.onUnexpectedEnd = onUnexpectedEnd;
+    takeOver(node.process());
+  }
+
+  public String id() {
+    return node.id();
+  }
+
+  /// Injects faults into the node's disk and clock.
+  public MachineFaultsClient machine() {
+    return new MachineFaultsClient(node.id(), node.http());
+  }
+
+  public String address() {
+    return node.address();
+  }
+
+  public Path log() {
+    return node.log();
+  }
+
+  /// Whether an error has named the log. The user may then read it after the end of the cluster.
+  boolean logNamed() {
+    return logNamed;
+  }
+
+  private String logHint() {
+    logNamed = true;
+    return "its log is " + log();
+  }
+
+  /// The process, or null if it has ended or never started.
+  private @Nullable Running alive() {
+    Running now = running;
+    return now == null || now.hasEnded() ? null : now;
+  }
+
+  public State state() {
+    return state(running);
+  }
+
+  /// Linux reports the state of the process, which any session may have paused or resumed. On other
+  /// systems, a session knows only its own pauses.
+  private static State state(@Nullable Running process) {
+    if (process == null || process.hasEnded()) {
+      return State.DOWN;
+    }
+    boolean paused =
+        ProcessStat.of(process.identity.pid())
+            .map(stat -> stat.state() == 'T')
+            .orElse(process.paused);
+    return paused ? State.PAUSED : State.RUNNING;
+  }
+
+  /// Whether the process has ended because the cluster does not accept the node as a member.
+  boolean expelled() {
+    Running now = running;
+    return now != null && now.exit.isDone() && now.exit.join().equals(OptionalInt.of(EXPELLED));
+  }
+
+  public NodeDescription description() {
+    Running now = alive();
+    return node.withProcess(now == null ? null : now.identity);
+  }
+
+  /// Starts the process; `awaitReady` waits until it serves.
+  synchronized void start(ClusterDescription cluster) throws ClusterException {
+    assert state() == State.DOWN : "one process a node";
+    List<String> words = command.in(cluster);
+    try {
+      Files.deleteIfExists(directory.readyFile(id()));
+      TimedFaults.forget(directory, id());
+      logStart = Files.exists(node.log()) ? Files.size(node.log()) : 0;
+      ProcessBuilder builder =
+          inOwnSession(detached ? DETACHED_TRAP : ATTACHED_TRAP, words)
+              .directory(directory.path().toFile())
+              .redirectInput(detached ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
+              .redirectErrorStream(true)
+              .redirectOutput(Redirect.appendTo(node.log().toFile()));
+      replaceSettings(builder.environment());
+      builder.environment().put(RunningCluster.NAME_VARIABLE, cluster.name());
+      Process process = builder.start();
+      watch(
+          new Running(
+              ProcessIdentity.of(process.toHandle()),
+              process.onExit().thenApply(ended -> OptionalInt.of(ended.exitValue())),
+              true));
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot start node " + id(), e);
+    }
+  }
+
+  /// @param before commands of the shell that run first
+  static ProcessBuilder inOwnSession(String before, List<String> command) {
+    Stream<String> shell = Stream.of("/bin/sh", "-c", before + OWN_SESSION_SHELL, "sh");
+    return new ProcessBuilder(Stream.concat(shell, command.stream()).toList());
+  }
+
+  /// Removes the settings of another node. Other settings count unless the command line has them.
+  static void replaceSettings(Map<String, String> environment) {
+    environment.keySet().removeAll(SETTINGS);
+    environment.putIfAbsent("RAFTCTL_EXEC_TIMEOUT", EXEC_TIMEOUT);
+  }
+
+  /// Waits until the node serves. If the process ends before, the error quotes its last output.
+  void awaitReady(long deadlineNanos) throws ClusterException {
+    while (!Files.exists(directory.readyFile(id()))) {
+      Running now = alive();
+      if (now == null) {
+        throw ClusterException.local(
+            "node " + id() + " failed to start: " + lastOutput(), logHint());
+      }
+      if (System.nanoTime() > deadlineNanos) {
+        throw ClusterException.unavailable(
+            "node " + id() + " is not ready in time: " + lastOutput(), logHint());
+      }
+      if (!waitForEnd(now, Duration.ofMillis(10)) && Thread.currentThread().isInterrupted()) {
+        throw ClusterException.unavailable("interrupted while node " + id() + " starts", "");
+      }
+    }
+  }
+
+  /// Kills the process, as in a crash. Returns false if there was none, or if it has not ended in
+  /// time.
+  public boolean kill() throws ClusterException {
+    return end(Signal.KILL, KILL_TIMEOUT);
+  }
+
+  /// Asks the process to end, and kills it if it does not. Returns false if there was none, or if
+  /// it has not ended in time.
+  public boolean stop() throws ClusterException {
+    return terminate(STOP_TIMEOUT) || kill();
+  }
+
+  /// Asks the process to end. Returns false if there was none, or if it has not ended in time.
+  boolean terminate(Duration atMost) throws ClusterException {
+    return end(Signal.TERM, atMost);
+  }
+
+  /// From now on, an end of the process is not reported.
+  public void expectEnd() {
+    Running now = running;
+    if (now != null) {
+      now.endExpected = true;
+    }
+  }
+
+  /// From now on, an end of the process is reported again.
+  public void reportEnd() {
+    Running now = alive();
+    if (now != null) {
+      now.endExpected = false;
+    }
+  }
+
+  /// Fails with the last output of the process if it has ended.
+  void requireRunning() throws ClusterException {
+    if (state() == State.DOWN) {
+      throw ClusterException.local("node " + id() + " ended: " + lastOutput(), logHint());
+    }
+  }
+
+  /// Freezes the process. Its connections stay open, but nothing answers.
+  public boolean pause() throws ClusterException {
+    Running now = running;
+    if (state() != State.RUNNING || now == null) {
+      return false;
+    }
+    now.releaseGuard(); // Somebody else may have ended an earlier pause.
+    // A frozen process cannot detect the end of its parent, so a guard does.
+    now.guard = detached ? null : PauseGuard.of(now.identity);
+    now.paused = Signal.STOP.sendTo(now.identity);
+    // The process sends nothing once the signal has taken effect.
+    var _ = Polling.untilOrFail(KILL_TIMEOUT, () -> state(now) != State.RUNNING);
+    if (now.exit.isDone()) {
+      now.releaseGuard(); // The process has ended in the meantime, and its pid may be reused.
+    }
+    return now.paused;
+  }
+
+  /// Makes the clock of the node jump ahead, now or at the end of a pause. Returns false if the
+  /// node is down.
+  public boolean jumpClock(Duration by) throws ClusterException {
+    if (state() == State.DOWN) {
+      return false;
+    }
+    AtomicBoolean mayHaveJumped = new AtomicBoolean();
+    request(
+        () -> {
+          // A delayed request that fails is sent again. The clock would jump a second time if only
+          // the answer was lost.
+          if (mayHaveJumped.get()) {
+            return;
+          }
+          try {
+            machine().jumpClock(by);
+          } catch (ClusterException e) {
+            mayHaveJumped.set(e.problem().code() == ErrorCode.INDETERMINATE);
+            throw e;
+          }
+        });
+    return true;
+  }
+
+  /// Sends a request now, or at the end of a pause. A node that is down gets none.
+  void request(Request request) throws ClusterException {
+    Running now = alive();
+    if (now == null) {
+      return;
+    }
+    // A node may still be starting, at the end of a timed kill or for another session.
+    var _ =
+        Polling.untilOrFail(
+            START_TIMEOUT,
+            () -> Files.exists(directory.readyFile(id())) || state(now) != State.RUNNING);
+    synchronized (now.delayed) {
+      sendDelayed();
+      if (state(now) == State.PAUSED) {
+        now.delayed.add(request);
+      } else {
+        request.send();
+      }
+    }
+  }
+
+  /// Sends the requests that waited for the end of a pause, if it has ended. Another session may
+  /// have ended it.
+  ///
+  /// @throws ClusterException if the node does not answer, and the rest is sent later; or if it has
+  ///   refused a request, which is not sent again
+  void sendDelayed() throws ClusterException {
+    Running now = running;
+    if (now == null) {
+      return;
+    }
+    ClusterException refusal = null;
+    synchronized (now.delayed) {
+      while (!now.delayed.isEmpty() && state(now) == State.RUNNING) {
+        try {
+          now.delayed.getFirst().send();
+        } catch (ClusterException e) {
+          ErrorCode code = e.problem().code();
+          if (code == ErrorCode.UNAVAILABLE || code == ErrorCode.INDETERMINATE) {
+            throw e;
+          }
+          refusal = e;
+        }
+        now.delayed.removeFirst();
+      }
+    }
+    if (refusal != null) {
+      throw refusal;
+    }
+  }
+
+  /// Ends a pause. Returns false if there was none, or if the signal could not be sent. A pause
+  /// that this session began may have ended already.
+  public boolean resume() throws ClusterException {
+    Running now = running;
+    if (now == null || !(now.paused || state(now) == State.PAUSED)) {
+      return false;
+    }
+    TimedFaults.forget(directory, id());
+    boolean sent = Signal.CONT.sendTo(now.identity);
+    now.paused = false;
+    now.releaseGuard();
+    sendDelayed();
+    return sent;
+  }
+
+  private boolean end(Signal signal, Duration timeout) throws ClusterException {
+    Running now = alive();
+    if (now == null) {
+      return false;
+    }
+    TimedFaults.forget(directory, id());
+    now.endExpected = true;
+    signal.sendTo(now.identity);
+    if (signal == Signal.TERM) {
+      try {
+        // A frozen process must run again to be able to end.
+        Signal.CONT.sendTo(now.identity);
+      } catch (ClusterException e) {
+        // Other processes end without it, and `stop` kills a frozen one.
+      }
+    }
+    return waitForEnd(now, timeout);
+  }
+
+  /// Uses a process that another session has started, if it still runs.
+  ///
+  /// @param listed the process in `cluster.json`, which this object may already use
+  void takeOver(@Nullable ProcessIdentity listed) {
+    Running now = alive();
+    if (listed == null || (now != null && now.identity.pid() == listed.pid())) {
+      return;
+    }
+    Optional<ProcessHandle> process = listed.running();
+    if (process.isPresent()) {
+      var exit = process.get().onExit().thenApply(ended -> OptionalInt.empty());
+      watch(new Running(listed, exit, false));
+    }
+  }
+
+  private void watch(Running started) {
+    running = started;
+    var _ =
+        started.exit.thenAccept(
+            code -> {
+              started.releaseGuard();
+              if (!started.endExpected) {
+                onUnexpectedEnd.accept(this, code);
+              }
+            });
+  }
+
+  /// Returns false after the timeout. An interrupt does not end the wait, because the next step may
+  /// be to kill the process.
+  private static boolean waitForEnd(Running process, Duration timeout) {
+    Deadline deadline = Deadline.after(timeout);
+    while (!process.hasEnded() && !deadline.isOver()) {
+      process.exit.thenApply(_ -> true).completeOnTimeout(false, 10, TimeUnit.MILLISECONDS).join();
+    }
+    return process.hasEnded();
+  }
+
+  /// The last lines that the process has printed since its start.
+  private String lastOutput() {
+    try {
+      byte[] all = Files.readAllBytes(node.log());
+      int from = (int) Math.min(logStart, all.length);
+      String text = new String(all, from, all.length - from, StandardCharsets.UTF_8);
+      List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+      return lines.isEmpty()
+          ? "it printed nothing"
+          : String.join(" / ", lines.subList(Math.max(0, lines.size() - 3), lines.size()))
+              .replace("raftctl: ", "");
+    } catch (IOException e) {
+      return "it printed nothing that can be read";
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.raftctl.lab.cluster;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// A part of `/proc/PID/stat`, by which Linux describes a process.
+///
+/// @param state a letter, such as `T` for a process that was stopped by a signal
+/// @param startTicks the time from the boot of the system to the start of the process
+/// @param isInForeground whether its terminal sends Ctrl-C to its process group
+public record ProcessStat(char state, long startTicks, boolean isInForeground) {
+  // The fields after the name of the program. They begin with the state, the third field.
+  private static final int GROUP = 5 - 3;
+  private static final int GROUP_OF_TERMINAL = 8 - 3;
+  private static final int START_TICKS = 22 - 3;
+
+  /// Nothing if the process has ended, or if the system is not Linux.
+  public static Optional<ProcessStat> of(long pid) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), ISO_8859_1);
+      // The name is in parentheses, and may contain spaces and parentheses.
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      boolean isInForeground = fields[GROUP].equals(fields[GROUP_OF_TERMINAL]);
+      return Optional.of(
+          new ProcessStat(
+              fields[0].charAt(0), Long.parseLong(fields[START_TICKS]), isInForeground));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.raftctl.lab.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import io.raftctl.client.ClusterException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// A local cluster that was found by the processes of its nodes. It can thus be stopped even if its
+/// directory was moved or deleted, or its entry in the registry is lost.
+///
+/// The command line of a node (`JavaNodeProgram`) names its cluster and directory. Linux shows the
+/// command line, the environment and the working directory in `/proc`. On other systems no cluster
+/// is found.
+///
+/// @param description the content of `cluster.json`, even if the directory was moved; if it was
+///   deleted, a description of the running nodes
+/// @param startedIn the path of the directory when the nodes were started
+/// @param registry the folder of the registry, by the nodes' environment
+record RunningCluster(ClusterDescription description, Path startedIn, Path registry) {
+  /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
+  static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
+
+  /// The cluster id: the name at the first start, and a random part.
+  private static final Pattern CLUSTER = Pattern.compile("(.+)-[0-9a-f]{16}");
+
+  /// @param process its folder in `/proc`
+  /// @param detached whether it outlives the process that started it
+  private record FoundNode(
+      String cluster,
+      Path startedIn,
+      Path process,
+      boolean detached,
+      NodeDescription description) {}
+
+  /// All clusters whose processes this user may inspect.
+  static List<RunningCluster> all() {
+    Map<String, List<FoundNode>> nodes =
+        ProcessHandle.allProcesses()
+            .flatMap(process -> node(process).stream())
+            .collect(groupingBy(it -> it.cluster() + " " + it.startedIn(), TreeMap::new, toList()));
+    return nodes.values().stream().map(RunningCluster::of).toList();
+  }
+
+  private static RunningCluster of(List<FoundNode> nodes) {
+    FoundNode any = nodes.getFirst();
+    Map<String, String> environment = new HashMap<>();
+    for (String variable : strings(any.process().resolve("environ"))) {
+      int end = variable.indexOf('=');
+      environment.put(variable.substring(0, Math.max(end, 0)), variable.substring(end + 1));
+    }
+    String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
+    ClusterDescription description =
+        read(any.startedIn(), any.cluster())
+            .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
+            .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
+    return new RunningCluster(description, any.startedIn(), ClusterRegistry.folder(environment));
+  }
+
+  /// The clusters whose nodes were started in this directory.
+  static List<ClusterDescription> in(ClusterDirectory directory) {
+    return all().stream()
+        .filter(it -> it.startedIn().equals(directory.path()))
+        .map(RunningCluster::description)
+        .toList();
+  }
+
+  /// The same cluster, whose running nodes have their present identity.
+  ///
+  /// Release 0.1.0 saved only the time of the start, which no longer matches once the system's
+  /// clock was set. The command line of the process still names the node.
+  static ClusterDescription identified(ClusterDescription saved) {
+    return saved.withNodes(
+        saved.nodes().stream().map(node -> identified(node, saved.cluster())).toList());
+  }
+
+  private static NodeDescription identified(NodeDescription saved, String cluster) {
+    ProcessIdentity process = saved.process();
+    if (process == null || process.alive()) {
+      return saved;
+    }
+    return ProcessHandle.of(process.pid())
+        .flatMap(RunningCluster::node)
+        .filter(it -> it.cluster().equals(cluster) && it.description().id().equals(saved.id()))
+        .map(it -> saved.withProcess(it.description().process()))
+        .orElse(saved);
+  }
+
+  private static Optional<FoundNode> node(ProcessHandle process) {
+    Path place = Path.of("/proc", Long.toString(process.pid()));
+    List<String> words = strings(place.resolve("cmdline"));
+    int command = words.indexOf("node");
+    Map<String, String> options = new HashMap<>();
+    for (int i = command + 1; command >= 0 && i + 1 < words.size(); i++) {
+      options.putIfAbsent(words.get(i), words.get(i + 1));
+    }
+    String id = options.getOrDefault("--id", "");
+    String cluster = options.getOrDefault("--cluster", "");
+    Path data = Path.of(options.getOrDefault("--data-dir", ""));
+    Path directory = data.getParent();
+    if (directory == null
+        || !CLUSTER.matcher(cluster).matches()
+        || !ClusterDirectory.of(directory).data(id).equals(data)
+        || !options.containsKey("--ready-file")) {
+      return Optional.empty(); // This is another program, or a node outside of local clusters.
+    }
+    String address = options.getOrDefault("--listen", "");
+    String http = options.getOrDefault("--http", "");
+    Path log = ClusterDirectory.of(directory).log(id);
+    NodeDescription node =
+        new NodeDescription(id, address, http, ProcessIdentity.of(process), data, log);
+    boolean detached = !words.contains("--exit-with-stdin");
+    return Optional.of(new FoundNode(cluster, directory, place, detached, node));
+  }
+
+  /// Describes a cluster whose `cluster.json` is lost.
+  private static ClusterDescription describe(List<FoundNode> nodes, String name) {
+    FoundNode any = nodes.getFirst();
+    return new ClusterDescription(
+        name,
+        any.cluster(),
+        any.startedIn(),
+        null,
+        null,
+        any.detached(),
+        false,
+        1,
+        false,
+        NodeTimes.UNKNOWN,
+        "",
+        nodes.stream().map(FoundNode::description).toList());
+  }
+
+  private static Optional<ClusterDescription> read(Path directory, String cluster) {
+    try {
+      return ClusterDirectory.of(directory).read().filter(it -> it.cluster().equals(cluster));
+    } catch (ClusterException e) {
+      return Optional.empty(); // The processes have enough information to be stopped.
+    }
+  }
+
+  /// The working directory stays correct if the directory is renamed.
+  private static Optional<Path> workingDirectory(FoundNode node) {
+    try {
+      return Optional.of(Files.readSymbolicLink(node.process().resolve("cwd")));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// The parts of a file in `/proc`; empty if it cannot be read.
+  private static List<String> strings(Path file) {
+    try {
+      return List.of(new String(Files.readAllBytes(file), UTF_8).split("\0"));
+    } catch (IOException e) {
+      return List.of(); // The process has ended, or belongs to another user.
+    }
+  }
+}

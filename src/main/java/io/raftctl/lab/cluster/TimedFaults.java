@@ -1,0 +1,94 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.FileErrors;
+import io.raftctl.lab.cluster.NodeProcess.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// Kills and pauses that end by themselves. Any thread may call.
+///
+/// The end of a node's fault is in the file `faults/ID.until`, in milliseconds since 1970, and the
+/// [FaultKeeper] of the cluster ends the fault then. Each start, resumption and end of the node
+/// deletes the file, in any session. So the time of one fault never ends a later one.
+public final class TimedFaults {
+  static final String ENDING = ".until";
+
+  private final LocalCluster cluster;
+  private final ClusterDirectory directory;
+
+  /// Brings a node into the state of a fault.
+  public interface Action {
+    /// Returns false if the node was in the wrong state.
+    boolean run() throws ClusterException;
+  }
+
+  TimedFaults(LocalCluster cluster, ClusterDirectory directory) {
+    this.cluster = cluster;
+    this.directory = directory;
+  }
+
+  /// Runs the action and returns its result. If the node is in this state for a time already, it
+  /// stays there until the later of the two ends.
+  ///
+  /// @param time the length of the fault; null if it lasts until a command ends it
+  public synchronized boolean begin(
+      NodeProcess node, State state, @Nullable Duration time, Action action)
+      throws ClusterException {
+    if (time != null) {
+      var _ = FaultKeeper.require(cluster.description());
+    }
+    Long earlier = node.state() == state ? end(node.id()) : null;
+    if (earlier == null && !action.run()) {
+      return false;
+    }
+    if (time == null) {
+      forget(directory, node.id());
+      return true;
+    }
+    long end =
+        Math.max(earlier == null ? 0 : earlier, System.currentTimeMillis() + time.toMillis());
+    try {
+      FaultRequests.publish(file(directory, node.id()), Long.toString(end));
+      return true;
+    } catch (IOException e) {
+      throw FileErrors.failed("the fault of node " + node.id() + " will not end by itself", e);
+    }
+  }
+
+  /// Starts or resumes the node if the time of its fault is over.
+  synchronized void endIfDue(String id) throws ClusterException {
+    Long end = end(id);
+    if (end == null || end > System.currentTimeMillis()) {
+      return;
+    }
+    forget(directory, id);
+    cluster.catchUp();
+    NodeProcess node = cluster.node(id).orElse(null);
+    if (node != null && !cluster.launch(node) && !node.resume()) {
+      // Only Linux shows a pause that another session has begun.
+      ProcessIdentity process = node.description().process();
+      var _ = process != null && Signal.CONT.sendTo(process);
+    }
+  }
+
+  private @Nullable Long end(String id) {
+    try {
+      return Long.valueOf(Files.readString(file(directory, id)));
+    } catch (IOException | NumberFormatException e) {
+      return null;
+    }
+  }
+
+  /// Makes the fault of a node last until a command ends it.
+  static void forget(ClusterDirectory directory, String id) {
+    boolean _ = file(directory, id).toFile().delete();
+  }
+
+  private static Path file(ClusterDirectory directory, String id) {
+    return directory.faults().resolve(id + ENDING);
+  }
+}

@@ -1,0 +1,26 @@
+/// Clusters whose nodes are processes of this machine.
+///
+/// ```
+/// ClusterPlan -> ClusterClaim -> LocalCluster -> NodeProcess -> the operating system
+///                     |               |   +----> ClusterMembers, ClusterLinks
+///              ClusterRegistry   ClusterDirectory   cluster.json, logs, the nodes' data
+/// ```
+///
+/// Read `LocalCluster` first: it starts, observes and ends a cluster. `ListedNodes` keeps
+/// `cluster.json` in line with its processes. `ClusterMembers` adds and removes nodes,
+/// `ClusterLinks` cuts links, and `MachineFaultsClient` injects faults into the disk and the clock
+/// of a node. `ClusterClaim` reserves a name, a directory and ports. `NodeProcess` is one node with
+/// its process. `ClusterJson` is the contract with other processes and scripts, and
+/// `ClusterRegistry` lists the clusters of a user. The package `observed` asks the nodes for their
+/// state.
+///
+/// The `FaultKeeper` of a cluster runs the `FaultRequests` of other processes, and ends
+/// `TimedFaults`. Nodes end timed faults of their links themselves.
+///
+/// A `ProcessIdentity` has the pid and the start time of a process, so that signals do not reach a
+/// later process with the same pid. `ProcessStat` has the state of a process on Linux. This package
+/// starts `raftctl node` as a program and never imports the node.
+@NullMarked
+package io.raftctl.lab.cluster;
+
+import org.jspecify.annotations.NullMarked;

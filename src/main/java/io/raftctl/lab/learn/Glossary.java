@@ -1,0 +1,55 @@
+package io.raftctl.lab.learn;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.lab.simulation.fault.Rule;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The words of Raft, for `raftctl help WORD`. docs/learn/course.md has the same table.
+public final class Glossary {
+  /// @param meaning one or more sentences, with the section of the paper
+  public record Word(String name, String meaning) {}
+
+  private Glossary() {}
+
+  /// In alphabetical order.
+  public static List<Word> all() throws IOException {
+    try (InputStream file = Glossary.class.getResourceAsStream("glossary.txt")) {
+      return new String(Objects.requireNonNull(file).readAllBytes(), UTF_8)
+          .lines()
+          .map(line -> line.split(": ", 2))
+          .map(parts -> new Word(parts[0], parts[1]))
+          .toList();
+    }
+  }
+
+  /// The word or the rule with this name, in any case and with or without hyphens. A word may have
+  /// an ending, as in `votes` and `committed`.
+  ///
+  /// @return null if there is none
+  public static @Nullable Word find(String name) throws IOException {
+    Stream<Word> rules =
+        Arrays.stream(Rule.values())
+            .map(
+                it ->
+                    new Word(
+                        it.word(),
+                        "The rule that %s (%s). Without it: %s."
+                            .formatted(it.text(), it.section(), it.harm())));
+    return Stream.concat(all().stream(), rules)
+        .filter(it -> plain(name).matches(plain(it.name) + "(s|ted)?"))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String plain(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[- _]", "");
+  }
+}

@@ -1,0 +1,97 @@
+package io.raftctl.lab.page;
+
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.events.Event;
+import io.raftctl.events.EventJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// A page that shows a cluster at work: its nodes, messages and logs.
+///
+/// The page contains the events, or reads them from the server that it came from. Its policy allows
+/// no requests to other servers. Texts of clients are never read as HTML or as a script.
+public final class ClusterPage implements Consumer<Event> {
+  /// The order matters: while a script loads, it may use the scripts before it.
+  static final List<String> PARTS =
+      List.of(
+          "cluster/page.css",
+          "cluster/page.html",
+          "cluster/texts.json",
+          "cluster/basics.js",
+          "cluster/run.js",
+          "cluster/sentences.js",
+          "cluster/stage.js",
+          "cluster/logs.js",
+          "cluster/card.js",
+          "cluster/messages.js",
+          "cluster/timeline.js",
+          "cluster/player.js",
+          "cluster/live.js",
+          "cluster/acting.js",
+          "cluster/start.js");
+
+  /// The result of the run is above the nodes, and its answers and rounds are below the timeline.
+  private static final List<String> WITH_RESULTS =
+      Stream.of(
+              List.of("torture/result.html"),
+              PARTS.subList(0, PARTS.size() - 1),
+              List.of("torture/torture.css", "torture/rounds.html", "torture/torture.js"),
+              PARTS.subList(PARTS.size() - 1, PARTS.size()))
+          .flatMap(List::stream)
+          .toList();
+
+  private final EventJson format = new EventJson();
+  private final StringBuilder events = new StringBuilder();
+
+  /// Adds an event. Events must be added in the order of their times.
+  @Override
+  public void accept(Event event) {
+    add(format.of(event));
+  }
+
+  /// Adds an event as a node has sent it.
+  public void add(JsonObject event) {
+    events.append(events.isEmpty() ? "" : ",\n").append(JsonWriter.string(event));
+  }
+
+  public boolean isEmpty() {
+    return events.isEmpty();
+  }
+
+  /// The page with all events so far, as HTML.
+  public String html(String title) {
+    return html(PARTS, JsonObject.builder().value("title", title).done());
+  }
+
+  /// The page with all events so far and the results of a run of `torture`, as HTML.
+  ///
+  /// @param results has the field `title`, and those that `torture.js` reads
+  public String html(JsonObject results) {
+    return html(WITH_RESULTS, results);
+  }
+
+  /// @param fields the data of the page besides the events; at least one
+  private String html(List<String> parts, JsonObject fields) {
+    String json = JsonWriter.string(fields);
+    String data = json.substring(0, json.length() - 1) + ",\"events\":[\n" + events + "\n]}";
+    return DataPage.of(parts, data, false);
+  }
+
+  /// A page that follows `/v1/events` of the server that it came from, as HTML.
+  ///
+  /// @param faults whether its reader may cut links
+  /// @param processes whether its reader may kill, pause and start nodes, by `/v1/process`
+  /// @param timeout the time limit of a write
+  public static String live(String title, boolean faults, boolean processes, Duration timeout) {
+    JsonObject data = new JsonObject();
+    data.put("title", title);
+    data.put("stream", "/v1/events");
+    data.put("faults", faults);
+    data.put("processes", processes);
+    data.put("timeoutMillis", timeout.toMillis());
+    return DataPage.of(PARTS, JsonWriter.string(data), true);
+  }
+}

@@ -1,0 +1,76 @@
+package io.raftctl.lab.page;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.lab.linearizability.History;
+import io.raftctl.lab.linearizability.History.FaultPeriod;
+import io.raftctl.lab.linearizability.Operation;
+import io.raftctl.lab.linearizability.Verdict.Attempt;
+import io.raftctl.lab.linearizability.Verdict.Illegal;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A self-contained page that shows why a history is not linearizable. Operations are bars, in one
+/// row per client; the longest partial orders are lines through them; faults are bands.
+public final class CounterexamplePage {
+  private static final List<String> PARTS =
+      List.of(
+          "counterexample/counterexample.css",
+          "counterexample/counterexample.html",
+          "counterexample/counterexample.js");
+
+  private CounterexamplePage() {}
+
+  /// The page as HTML.
+  ///
+  /// @param title names the history
+  /// @param reason a likely cause; empty if none is known
+  public static String of(String title, History history, Illegal illegal, String reason) {
+    JsonObject data = new JsonObject();
+    data.put("key", illegal.key());
+    data.put("unit", history.timeUnit().name().toLowerCase(Locale.ROOT));
+    data.put("needsNanos", history.needsNanos());
+    data.put("operations", array(illegal.prefix(), CounterexamplePage::operation));
+    data.put("culprit", illegal.culprit());
+    data.put("attempts", array(illegal.attempts(), CounterexamplePage::attempt));
+    data.put("faults", array(history.faults(), CounterexamplePage::fault));
+    data.put("title", title);
+    data.put("reason", reason);
+    return DataPage.of(PARTS, JsonWriter.string(data), false);
+  }
+
+  private static <T> JsonArray array(List<T> values, Function<T, JsonObject> toJson) {
+    return new JsonArray(values.stream().map(toJson).toList());
+  }
+
+  private static JsonObject operation(Operation operation) {
+    JsonObject object = new JsonObject();
+    object.put("client", operation.client());
+    object.put("text", operation.toString());
+    object.put("call", operation.call());
+    object.put("end", end(operation.end()));
+    return object;
+  }
+
+  private static JsonObject fault(FaultPeriod fault) {
+    JsonObject object = new JsonObject();
+    object.put("what", fault.what());
+    object.put("begin", fault.begin());
+    object.put("end", end(fault.end()));
+    return object;
+  }
+
+  private static @Nullable Long end(long end) {
+    return end == Operation.OPEN ? null : end;
+  }
+
+  private static JsonObject attempt(Attempt attempt) {
+    JsonObject object = new JsonObject();
+    object.put("order", new JsonArray(attempt.order()));
+    object.put("state", attempt.state());
+    return object;
+  }
+}

@@ -1,0 +1,67 @@
+package io.raftctl.lab.page;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonParser;
+import com.grack.nanojson.JsonParserException;
+import io.raftctl.events.Event;
+import io.raftctl.events.EventParser;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the events from a page of [ClusterPage], also if a browser or an editor has saved it
+/// again.
+public final class RecordedPage {
+  /// The element with the data. Browsers may write its attributes in another order or form.
+  private static final Pattern DATA =
+      Pattern.compile(
+          "<script\\b[^>]*\\bid\\s*=\\s*[\"']?data(?![\\w-])[^>]*>", Pattern.CASE_INSENSITIVE);
+
+  /// Larger times count from 1970: a real cluster has recorded them. No simulated run takes that
+  /// long.
+  private static final long REAL_MICROS_MIN = 100_000_000_000_000L;
+
+  private RecordedPage() {}
+
+  /// The events of the run, in the order of their times, which count from its start.
+  ///
+  /// @throws IllegalArgumentException if the text is not such a page
+  public static List<Event> events(String html) {
+    Matcher element = DATA.matcher(html);
+    int end = element.find() ? html.indexOf('<', element.end()) : -1; // The data have no "<".
+    JsonArray recorded =
+        end < 0 ? null : parse(html.substring(element.end(), end)).getArray("events");
+    if (recorded == null) {
+      throw new IllegalArgumentException(
+          html.contains("<html") && !html.contains("</html>")
+              ? "the file is incomplete, its end is missing"
+              : "it has no recorded events");
+    }
+    EventParser parser = new EventParser(origin(recorded));
+    List<Event> events = new ArrayList<>(recorded.size());
+    for (Object event : recorded) {
+      if (!(event instanceof JsonObject object)) {
+        throw new IllegalArgumentException("its events are damaged");
+      }
+      events.add(parser.parse(object));
+    }
+    return events;
+  }
+
+  /// The time in the page that counts as 0. The events of a real cluster may have times since 1970,
+  /// and then count from the first event.
+  private static long origin(JsonArray recorded) {
+    JsonObject first = recorded.getObject(0, new JsonObject());
+    return first.getLong("at") > REAL_MICROS_MIN ? first.getLong("at") : 0;
+  }
+
+  private static JsonObject parse(String json) {
+    try {
+      return JsonParser.object().from(json);
+    } catch (JsonParserException | StackOverflowError e) { // The latter if brackets nest deeply.
+      throw new IllegalArgumentException("its events are damaged", e);
+    }
+  }
+}

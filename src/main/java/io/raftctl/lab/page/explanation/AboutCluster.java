@@ -1,0 +1,137 @@
+package io.raftctl.lab.page.explanation;
+
+import static io.raftctl.lab.page.explanation.Texts.say;
+
+import io.raftctl.events.NodeState;
+import io.raftctl.events.Obstacle;
+import io.raftctl.raft.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/// Which nodes are connected, whether writes work, and why: the headline of the page.
+final class AboutCluster {
+  private AboutCluster() {}
+
+  static Explanation of(ClusterSummary cluster) {
+    if (cluster.voters().isEmpty()) {
+      return new Explanation(say("nothing").text(), List.of()); // No node knows the members yet.
+    }
+    String headline = cluster.silent().isEmpty() ? headline(cluster) : unrecorded(cluster);
+    return new Explanation(headline, reasons(cluster));
+  }
+
+  /// The headline if the events of some voters are missing. They may be connected or not.
+  private static String unrecorded(ClusterSummary cluster) {
+    boolean works = cluster.leader() != null && !cluster.refusesWrites();
+    String name = works ? "headline.unrecorded.works" : "headline.unrecorded";
+    return say(name, Map.of("nodes", cluster.silent())).text().replace("*", "");
+  }
+
+  private static String headline(ClusterSummary cluster) {
+    int all = cluster.voters().size();
+    int held = cluster.reach().size();
+    int spare = cluster.spare();
+    String few;
+    if (all < 2) {
+      few = "one";
+    } else if (held == all) {
+      few = all > 2 ? "all" : "both";
+    } else {
+      few = held < 2 ? "none" : held < cluster.need() ? "few" : "most";
+    }
+    String name;
+    if (cluster.refusesWrites()) {
+      name = "refused";
+    } else if (held < cluster.need()) {
+      name = all < 2 ? "down" : "lost";
+    } else if (cluster.leader() == null) {
+      name = "election";
+    } else if (spare > 0) {
+      name = "spare";
+    } else if (cluster.confirming() > cluster.need()) {
+      name = "leader"; // The leader can lose a follower, but no follower can replace the leader.
+    } else {
+      name = all < 2 ? "works" : "last";
+    }
+    String connected = Texts.phrase("connected." + few, Map.of("all", all, "held", held));
+    Map<String, ?> values = Map.of("connected", connected, "need", cluster.need(), "spare", spare);
+    return say("headline." + name, values)
+        .text()
+        .replace("*", ""); // The page prints text between asterisks in bold.
+  }
+
+  /// The leader or why there is none, the faults, and former leaders.
+  private static List<Sentence> reasons(ClusterSummary cluster) {
+    List<Sentence> reasons = new ArrayList<>();
+    if (cluster.leader() != null) {
+      reasons.add(leader(cluster, cluster.leader()));
+    } else if (cluster.silent().isEmpty() && !cluster.refusesWrites()) {
+      reasons.add(election(cluster));
+    }
+    for (Obstacle obstacle : Obstacle.values()) {
+      addFault(reasons, obstacle.word(), cluster.nodes(it -> has(obstacle, it)));
+    }
+    addFault(reasons, "down", cluster.nodes(it -> !it.up() && !has(Obstacle.NETWORK, it)));
+    addFault(reasons, "paused", cluster.nodes(it -> it.up() && it.paused()));
+    String cut = CutLinks.of(cluster.all());
+    if (!cut.isEmpty()) {
+      reasons.add(say("cut", Map.of("links", cut)));
+    }
+    for (NodeId node : cluster.nodes(it -> it.role().equals("leader") && it.answers())) {
+      if (!node.equals(cluster.leader())) {
+        reasons.add(say("cluster.stale", Map.of("node", node, "term", cluster.state(node).term())));
+      }
+    }
+    return reasons;
+  }
+
+  private static void addFault(List<Sentence> reasons, String fault, List<NodeId> nodes) {
+    if (!nodes.isEmpty()) {
+      reasons.add(say("cluster." + fault, Map.of("nodes", nodes)));
+    }
+  }
+
+  /// Whether a node has this obstacle now. A node that does not answer had its last one before.
+  private static boolean has(Obstacle obstacle, NodeState node) {
+    return node.obstacle() == obstacle && node.answers() == (obstacle != Obstacle.NETWORK);
+  }
+
+  private static Sentence leader(ClusterSummary cluster, NodeId leader) {
+    NodeState state = cluster.state(leader);
+    if (state.unrecorded()) {
+      return say("cluster.unrecorded", Map.of("node", leader, "term", state.term()));
+    }
+    long commit = cluster.committed().last();
+    long count = state.last() - commit;
+    if (count <= 0) {
+      return say("cluster.done", Map.of("node", leader, "term", state.term()));
+    }
+    String entries = Texts.upper(Texts.range(commit + 1, state.last()));
+    return say(
+        "cluster.open",
+        Map.of("node", leader, "term", state.term(), "entries", entries, "count", count));
+  }
+
+  /// Why there is no leader: no majority is connected, candidates ask for votes, or no election
+  /// timeout has ended yet.
+  private static Sentence election(ClusterSummary cluster) {
+    NodeId next =
+        cluster.reach().stream()
+            .filter(it -> !cluster.state(it).role().equals("leader"))
+            .filter(it -> cluster.state(it).timeout().dueMicros() > 0)
+            .min(Comparator.comparingLong(it -> cluster.state(it).timeout().dueMicros()))
+            .orElse(null);
+    if (next == null || cluster.reach().size() < cluster.need()) {
+      return say("cluster.lost");
+    }
+    List<NodeId> asking =
+        cluster.reach().stream()
+            .filter(it -> cluster.state(it).role().endsWith("candidate"))
+            .toList();
+    return asking.isEmpty()
+        ? say("cluster.election", Map.of("node", next))
+        : say("cluster.asking", Map.of("nodes", asking));
+  }
+}

@@ -1,0 +1,104 @@
+package io.raftctl.lab.page.explanation;
+
+import static io.raftctl.lab.page.explanation.Texts.say;
+
+import io.raftctl.events.NodeState;
+import io.raftctl.events.Obstacle;
+import io.raftctl.raft.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The role of a node, the time until it acts, its vote and its log. `card.js` says the same.
+final class AboutNode {
+  private AboutNode() {}
+
+  static Explanation of(NodeId id, ClusterSummary cluster, long atMicros) {
+    NodeState node = cluster.state(id);
+    Obstacle obstacle = node.obstacle();
+    boolean isUnreached = !node.up() && obstacle == Obstacle.NETWORK;
+    String state = node.answers() ? node.role() : node.up() ? "paused" : "down";
+    List<Sentence> sentences = new ArrayList<>();
+    sentences.add(
+        node.answers()
+            ? role(id, node, cluster, atMicros)
+            : say("node." + (isUnreached ? "network" : state)));
+    if (node.answers() && obstacle != null) {
+      sentences.add(say("cluster." + obstacle.word(), Map.of("nodes", List.of(id))));
+    }
+    NodeId vote = node.vote();
+    if (node.answers() && vote != null) {
+      sentences.add(
+          say(
+              vote.equals(id) ? "node.voted.itself" : "node.voted",
+              Map.of("term", node.term(), "vote", vote)));
+    }
+    // The log is unknown if the node has not answered since the first event.
+    if (node.unrecorded()) {
+      sentences.add(say("log.unrecorded"));
+    } else if (node.answers() || node.last() > 0) {
+      String known = node.commit() == 0 ? "log" : "log.committed";
+      sentences.add(
+          say(
+              node.last() == 0 ? "log.empty" : node.up() || isUnreached ? known : "log.down",
+              Map.of("last", node.last(), "commit", node.commit(), "applied", node.applied())));
+    }
+    if (node.answers() && !node.unrecorded()) {
+      sentences.addAll(peers(node));
+    }
+    Map<String, ?> title =
+        Map.of("node", id, "state", isUnreached ? "not reached" : state, "term", node.term());
+    return new Explanation(say(node.answers() ? "node.term" : "node", title).text(), sentences);
+  }
+
+  /// A sentence for each group of followers for which a leader has the same indexes.
+  private static List<Sentence> peers(NodeState leader) {
+    Map<Map<String, Long>, List<NodeId>> groups = new LinkedHashMap<>();
+    for (NodeState.Peer peer : leader.peers()) {
+      Map<String, Long> indexes = Map.of("next", peer.nextIndex(), "match", peer.matchIndex());
+      groups.computeIfAbsent(indexes, _ -> new ArrayList<>()).add(peer.node());
+    }
+    List<Sentence> sentences = new ArrayList<>();
+    groups.forEach(
+        (indexes, nodes) -> {
+          Map<String, Object> values = new TreeMap<>(indexes);
+          values.put("nodes", nodes);
+          sentences.add(say("node.peers", values));
+        });
+    return sentences;
+  }
+
+  private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {
+    String role = node.role();
+    if (role.equals("learner")) {
+      return say("node.learner");
+    }
+    if (!cluster.voters().contains(id)) {
+      return say("node.removed");
+    }
+    NodeId leader = node.leader();
+    String name;
+    if (role.equals("leader")) {
+      name = id.equals(cluster.leader()) ? "leader" : "stale";
+    } else if (role.endsWith("candidate")) {
+      name = "candidate";
+    } else {
+      name = leader == null ? "waiting" : "follower";
+    }
+    long due = node.unrecorded() ? 0 : node.timeout().dueMicros();
+    String left = Texts.duration(Math.max(0, due - atMicros));
+    String known = leader == null ? "" : leader.toString();
+    return say(
+        "node." + name + (due > 0 ? ".due" : ""),
+        Map.of("votes", node.votes(), "need", needed(node), "leader", known, "left", left));
+  }
+
+  /// The number of votes that a candidate needs. A pre-candidate with an empty log first waits some
+  /// time for all voters.
+  private static int needed(NodeState node) {
+    int voters = node.voters().size();
+    return node.role().equals("pre-candidate") && node.last() == 0 ? voters : voters / 2 + 1;
+  }
+}

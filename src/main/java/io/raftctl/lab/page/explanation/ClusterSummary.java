@@ -1,0 +1,191 @@
+package io.raftctl.lab.page.explanation;
+
+import io.raftctl.api.NodeReport;
+import io.raftctl.api.Observation;
+import io.raftctl.api.Role;
+import io.raftctl.events.NodeState;
+import io.raftctl.events.Obstacle;
+import io.raftctl.raft.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Which voters are connected, and which of them leads a majority.
+///
+/// The leader is that of [Observation#leader()]. The script of the page applies the same rule
+/// (`summaryOf` in `basics.js`) after each event.
+///
+/// @param all the members, and removed nodes that still run. Nodes that wait to be added are left
+///   out
+/// @param voters the voters by the newest log, which is the one that would win an election
+/// @param leader the leader that a majority follows, or null
+/// @param reach the voters that are connected with the leader, or with the best connected voter
+/// @param committed the committed entries so far. A leader may not know yet that they are committed
+/// @param led whether a node has had a leader so far
+/// @param late the nodes that may have run before their first known event, see [LateNodes]
+record ClusterSummary(
+    NavigableMap<NodeId, NodeState> all,
+    List<NodeId> voters,
+    @Nullable NodeId leader,
+    List<NodeId> reach,
+    CommittedLog committed,
+    boolean led,
+    Set<NodeId> late) {
+
+  static ClusterSummary of(
+      Map<NodeId, NodeState> nodes, CommittedLog committed, boolean led, Set<NodeId> late) {
+    List<NodeId> voters =
+        nodes.entrySet().stream()
+            .filter(node -> !node.getValue().voters().isEmpty())
+            .max(
+                Comparator.comparing(
+                    node -> report(node.getKey(), node.getValue()), NodeReport.NEWEST_LOG_LAST))
+            .map(node -> node.getValue().voters())
+            .orElse(List.of());
+    TreeMap<NodeId, NodeState> all = new TreeMap<>(nodes);
+    all.entrySet()
+        .removeIf(node -> !voters.contains(node.getKey()) && !isShownWithoutVote(node.getValue()));
+
+    NodeId leader = leader(voters, all);
+    List<NodeId> reach =
+        leader != null
+            ? around(leader, voters, all)
+            : voters.stream()
+                .map(id -> around(id, voters, all))
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+    return new ClusterSummary(all, voters, leader, reach, committed, led, late);
+  }
+
+  /// Whether to show a node that is not a voter. It must know the members, and run or be a learner.
+  private static boolean isShownWithoutVote(NodeState node) {
+    return !node.voters().isEmpty() && (node.up() || node.role().equals("learner"));
+  }
+
+  private static NodeState state(Map<NodeId, NodeState> all, NodeId id) {
+    return all.getOrDefault(id, NodeState.NEW);
+  }
+
+  private static List<NodeId> around(NodeId node, List<NodeId> voters, Map<NodeId, NodeState> all) {
+    return voters.stream()
+        .filter(it -> state(all, node).answers() && state(all, it).answers())
+        .filter(it -> CutLinks.linked(node, it, all))
+        .toList();
+  }
+
+  private static @Nullable NodeId leader(List<NodeId> voters, Map<NodeId, NodeState> all) {
+    TreeSet<String> ids = new TreeSet<>();
+    voters.forEach(voter -> ids.add(voter.value()));
+    List<NodeReport> reports =
+        all.entrySet().stream()
+            .filter(node -> node.getValue().answers())
+            .map(node -> report(node.getKey(), node.getValue()))
+            .toList();
+    return new Observation(ids, reports)
+        .leader()
+        .map(leader -> new NodeId(leader.id()))
+        .orElse(null);
+  }
+
+  private static NodeReport report(NodeId id, NodeState node) {
+    TreeSet<String> cutLinks = new TreeSet<>();
+    node.cut().forEach(to -> cutLinks.add(id + ">" + to));
+    return new NodeReport(
+        id.value(),
+        Role.of(node.role()),
+        node.term(),
+        node.leader() == null ? null : node.leader().value(),
+        node.commit(),
+        node.applied(),
+        node.last(),
+        node.log().isEmpty() ? 0 : node.log().getLast().term(),
+        false,
+        cutLinks);
+  }
+
+  /// The size of a majority.
+  int need() {
+    return voters.size() / 2 + 1;
+  }
+
+  /// The nodes whose state meets a condition, by id.
+  List<NodeId> nodes(Predicate<NodeState> condition) {
+    return all.keySet().stream().filter(id -> condition.test(state(id))).toList();
+  }
+
+  /// The number of connected voters that confirm entries, so that the leader can commit them.
+  int confirming() {
+    return (int) reach.stream().filter(id -> !has(id, Obstacle.DISK, Obstacle.VOTE)).count();
+  }
+
+  private boolean has(NodeId id, Obstacle one, Obstacle other) {
+    Obstacle obstacle = state(id).obstacle();
+    return obstacle == one || obstacle == other;
+  }
+
+  /// Whether writes do not work although a majority is connected. The script of the page applies
+  /// the same rule.
+  boolean refusesWrites() {
+    boolean canLead =
+        leader != null
+            ? state(leader).obstacle() == null
+            : reach.stream().anyMatch(id -> !has(id, Obstacle.DAMAGE, Obstacle.VOTE));
+    return reach.size() >= need() && (confirming() < need() || !canLead);
+  }
+
+  /// How many of the connected voters may fail, whichever they are, while the others can still
+  /// commit; negative if no majority is connected. If several links are cut, the true number can be
+  /// higher, but never lower. The script of the page counts in the same way (`spareVoters` in
+  /// `basics.js`).
+  int spare() {
+    int spare = confirming() - need();
+    while (spare > 0 && successors(spare) < spare) {
+      spare--;
+    }
+    return spare;
+  }
+
+  /// The number of connected voters that could each lead without the present leader and any
+  /// `failures - 1` other voters. If there are at least `failures` of them, one is left after the
+  /// leader and `failures - 1` others have failed.
+  private long successors(int failures) {
+    return reach.stream()
+        .filter(id -> !id.equals(leader))
+        .map(id -> around(id, voters, all).stream().filter(other -> !other.equals(leader)).count())
+        .filter(held -> held - (failures - 1) >= need())
+        .count();
+  }
+
+  /// The commit index of a node. For the leader it is the highest one so far, because its log has
+  /// all committed entries.
+  long commit(NodeId id) {
+    return id.equals(leader) ? committed.last() : state(id).commit();
+  }
+
+  /// The voters of which no event is known at this moment, because a node loses its events when it
+  /// ends. Until a node has had a leader, such voters count as not started yet, unless they are
+  /// late.
+  List<NodeId> silent() {
+    return voters.stream()
+        .filter(it -> !all.containsKey(it) && (led || late.contains(it)))
+        .toList();
+  }
+
+  /// The nodes whose logs at this moment are unknown.
+  List<NodeId> unrecorded() {
+    TreeSet<NodeId> nodes = new TreeSet<>(silent());
+    nodes.addAll(nodes(NodeState::unrecorded));
+    return List.copyOf(nodes);
+  }
+
+  /// The state of a node. An unknown node has the state of a node that has never run.
+  NodeState state(NodeId id) {
+    return state(all, id);
+  }
+}

@@ -1,0 +1,62 @@
+package io.raftctl.lab.repl;
+
+import io.raftctl.lab.cluster.ProcessStat;
+import io.raftctl.lab.cluster.Signal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jline.utils.Signals;
+
+/// Forwards the signals of this process to a command that it runs.
+public final class PassedSignals {
+  private final CompletableFuture<Process> command = new CompletableFuture<>();
+
+  /// Sets the command that gets the signals, including those that came before its start.
+  public void passTo(Process started) {
+    command.complete(started);
+  }
+
+  /// From now on, SIGUSR1, SIGUSR2 and SIGALRM are for the command.
+  public void passUserSignals() {
+    for (Signal signal : List.of(Signal.USR1, Signal.USR2, Signal.ALRM)) {
+      Signals.register(signal.name(), () -> pass(signal));
+    }
+  }
+
+  /// From now on, SIGINT, SIGTERM and SIGHUP do not end this process, so it can clean up once the
+  /// command has ended. At Ctrl-C the command decides what happens: a program with a prompt of its
+  /// own goes on.
+  ///
+  /// @param end ends the command
+  public void passEndingSignals(Runnable end) {
+    Signals.register("INT", this::interrupt);
+    for (String signal : List.of("TERM", "HUP")) {
+      Signals.register(
+          signal,
+          () -> {
+            var _ = command.thenRun(end);
+          });
+    }
+  }
+
+  /// From now on, the signals that would stop this process, such as Ctrl-Z, run an action instead.
+  public void replaceStops(Runnable action) {
+    List.of("TSTP", "TTIN", "TTOU").forEach(signal -> Signals.register(signal, action));
+  }
+
+  private void interrupt() {
+    if (!command.isDone() || !isInForeground()) {
+      pass(Signal.INT);
+    }
+  }
+
+  private void pass(Signal signal) {
+    var _ = command.thenAccept(process -> signal.sendTo(List.of(process.toHandle())));
+  }
+
+  /// Whether a terminal sends Ctrl-C to this process. The command has got the same signal then, and
+  /// must not get it twice. On systems without `/proc` this is assumed.
+  private static boolean isInForeground() {
+    long pid = ProcessHandle.current().pid();
+    return ProcessStat.of(pid).map(ProcessStat::isInForeground).orElse(true);
+  }
+}

@@ -1,0 +1,174 @@
+package io.raftctl.lab.repl;
+
+import io.raftctl.lab.script.Interpreter;
+import io.raftctl.lab.script.ScriptRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jline.reader.EndOfFileException;
+import org.jline.reader.LineReader;
+import org.jline.reader.LineReaderBuilder;
+import org.jline.reader.UserInterruptException;
+import org.jline.reader.impl.DefaultParser;
+import org.jline.reader.impl.LineReaderImpl;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+
+/// The interactive session: reads lines, runs them, and prints notices in between.
+///
+/// The thread that calls `run` reads and runs lines. Other threads add notices, which appear above
+/// the line that is being typed. Notices that come while a command runs are printed after its end.
+public final class Prompt {
+  // JLine logs to standard error, which belongs to the commands. The field keeps the logger from
+  // being garbage-collected.
+  private static final Logger JLINE = Logger.getLogger("org.jline");
+
+  private static final int HISTORY_LINES = 5000;
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rw-------");
+
+  private final Interpreter interpreter;
+  private final ScriptRunner script;
+  private final Path historyFile;
+  private final Queue<String> pending = new ArrayDeque<>(); // Guarded by this.
+  private boolean commandRuns; // Guarded by this.
+
+  /// @param script runs the lines with `interpreter`
+  /// @param historyFile keeps the typed lines between sessions
+  public Prompt(Interpreter interpreter, ScriptRunner script, Path historyFile) {
+    this.interpreter = interpreter;
+    this.script = script;
+    this.historyFile = historyFile;
+  }
+
+  /// Returns when the user ends the session.
+  public void run() throws IOException {
+    try (Terminal terminal = terminal()) {
+      LineReaderImpl reader = reader(terminal);
+      if (makePrivate(historyFile)) {
+        reader.setVariable(LineReader.HISTORY_FILE, historyFile);
+      }
+      TypedLines lines = new TypedLines(reader);
+      Thread commandThread = Thread.currentThread();
+      terminal.handle(
+          Terminal.Signal.INT,
+          signal -> {
+            lines.dropPasted();
+            commandThread.interrupt();
+          });
+      Monitor.Listener listener = (leader, notices) -> showChange(leader, notices, reader);
+      try (Monitor monitor = new Monitor(interpreter.cluster(), listener)) {
+        reader.setCompleter(new Completion(interpreter, monitor));
+        monitor.start();
+        runLines(lines, reader, monitor);
+        reader.getHistory().save();
+      }
+    }
+  }
+
+  private void runLines(TypedLines lines, LineReaderImpl reader, Monitor monitor) {
+    boolean ended = false;
+    while (!ended) {
+      try {
+        String line = lines.next(prompt(monitor.leaderInWords()));
+        ended = runCommand(line, reader);
+      } catch (UserInterruptException e) {
+        ended = false; // Ctrl-C discards the line only.
+      } catch (EndOfFileException e) {
+        ended = true;
+      }
+    }
+  }
+
+  private boolean runCommand(String line, LineReaderImpl reader) {
+    synchronized (this) {
+      commandRuns = true;
+    }
+    try {
+      return script.enter(line);
+    } finally {
+      var _ = Thread.interrupted(); // Ctrl-C ended the command only.
+      synchronized (this) {
+        commandRuns = false;
+        pending.forEach(reader::printAbove);
+        pending.clear();
+      }
+    }
+  }
+
+  private String prompt(String leader) {
+    return "raftctl " + interpreter.cluster().name() + " " + leader + "> ";
+  }
+
+  /// Prints notices while a line is being typed.
+  private void showChange(String leader, List<String> notices, LineReaderImpl reader) {
+    synchronized (this) {
+      if (commandRuns) {
+        pending.addAll(notices);
+        return;
+      }
+    }
+    reader.setPrompt(prompt(leader));
+    if (!notices.isEmpty()) {
+      reader.printAbove(String.join("\n", notices));
+    } else if (reader.isReading()) {
+      reader.redisplay();
+    }
+  }
+
+  static LineReaderImpl reader(Terminal terminal) {
+    // `CommandWords` splits the line. This parser only finds the word under the cursor.
+    DefaultParser parser = new DefaultParser();
+    parser.setEofOnUnclosedQuote(false);
+    parser.setEscapeChars(new char[0]);
+    LineReader reader =
+        LineReaderBuilder.builder()
+            .appName("raftctl")
+            .terminal(terminal)
+            .parser(parser)
+            .variable(LineReader.HISTORY_SIZE, HISTORY_LINES)
+            .variable(LineReader.HISTORY_FILE_SIZE, HISTORY_LINES)
+            .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
+            .option(LineReader.Option.HISTORY_TIMESTAMPED, false)
+            .build();
+    return (LineReaderImpl) reader;
+  }
+
+  /// A JLine terminal that uses the system's own calls. It unpacks no native libraries, and accepts
+  /// terminals with few features.
+  static Terminal terminal() throws IOException {
+    JLINE.setLevel(Level.OFF);
+    return TerminalBuilder.builder()
+        .name("raftctl")
+        .system(true)
+        .providers("ffm,exec")
+        .dumb(true)
+        .nativeSignals(true)
+        .build();
+  }
+
+  /// Creates the file if it is missing, readable by its owner only, because lines may contain
+  /// private values.
+  ///
+  /// @return false if the file is unusable; the session then keeps no history
+  private static boolean makePrivate(Path file) {
+    try {
+      Files.createDirectories(file.getParent());
+      if (!Files.exists(file)) {
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+      }
+      Files.setPosixFilePermissions(file, OWNER_ONLY);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,79 @@
+package io.raftctl.lab.scenario;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.client.ClusterException;
+import io.raftctl.lab.script.Line;
+import io.raftctl.lab.script.Verb;
+import io.raftctl.lab.simulation.config.WorldConfig;
+import io.raftctl.lab.simulation.config.WorldText;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The settings of the simulated cluster, which a script makes in its first lines.
+final class ScenarioSetup {
+  private static final String SEED = "seed";
+
+  private Map<String, String> values = Map.of();
+  private long seed = 1;
+  private boolean closed;
+
+  List<Verb> verbs() {
+    return Stream.concat(Stream.of(SEED), WorldText.WORDS.stream())
+        .map(
+            word ->
+                Verb.Kind.SETTING.verb(
+                    word + " VALUE", "A setting; see docs/test/scenarios.md", this::set))
+        .toList();
+  }
+
+  /// Refuses all further settings, because the nodes have started.
+  void close() {
+    closed = true;
+  }
+
+  /// The seed of all random decisions.
+  long seed() {
+    return seed;
+  }
+
+  /// The settings so far.
+  WorldConfig world() {
+    return WorldText.world(values);
+  }
+
+  void set(Line line) throws ClusterException {
+    String word = line.verb();
+    if (closed) {
+      throw ClusterException.usage(
+          "the cluster has already started", "'" + word + "' must come before all other lines");
+    }
+    if (line.words().size() != 1) {
+      throw ClusterException.usage(
+          "usage: " + word + " VALUE", "for example: nodes 5, features paper");
+    }
+    String value = line.words().getFirst();
+    if (word.equals(SEED)) {
+      seed = seed(value);
+      return;
+    }
+    Map<String, String> changed = new HashMap<>(values);
+    changed.put(word, value);
+    try {
+      var _ = WorldText.world(changed);
+      values = changed;
+    } catch (IllegalArgumentException e) {
+      throw new ClusterException(Problem.of(ErrorCode.USAGE, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static long seed(String text) throws ClusterException {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw ClusterException.usage("'" + text + "' is not a whole number", "for example: seed 7");
+    }
+  }
+}

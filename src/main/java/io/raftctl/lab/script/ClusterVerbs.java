@@ -1,0 +1,292 @@
+package io.raftctl.lab.script;
+
+import static io.raftctl.lab.script.Verb.Kind.NODES;
+
+import io.raftctl.api.Convergence;
+import io.raftctl.api.FaultLimits;
+import io.raftctl.api.Observation;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.NodeSelector;
+import io.raftctl.lab.cluster.MachineFaultsClient;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/// The verbs that work on every [Cluster]: they act on nodes, links and clocks, or wait.
+public final class ClusterVerbs {
+  /// The first words after `wait`.
+  public static final List<String> CONDITIONS = List.of("leader", "leads", "log", "converged");
+
+  static final List<Verb> ALL =
+      List.of(
+          timed(onEach("kill", "Kill nodes, as a crash would", "killed", "is down", Cluster::kill)),
+          timed(onEach("stop", "Stop nodes gracefully", "stopped", "is down", Cluster::stop)),
+          onEach(
+              "start",
+              "Start nodes that are down",
+              "started",
+              "is already running",
+              Cluster::start),
+          onEach(
+              "restart", "Stop nodes and start them again", "restarted", "", ClusterVerbs::restart),
+          onEach("resume", "End a pause", "resumed", "is not paused", Cluster::resume),
+          timed(
+              NODES.verb(
+                  "pause NODE…", "Freeze nodes; their connections stay open", ClusterVerbs::pause)),
+          timed(
+              NODES.verb(
+                  "partition NODE… | NODE…",
+                  "Cut all links between the sides",
+                  ClusterVerbs::partition)),
+          timed(
+              NODES.verb(
+                  "cut NODE [>] NODE",
+                  "Cut a link; with > in this direction only",
+                  ClusterVerbs::cut)),
+          NODES.verb("heal", "Heal all links, and end all delays", ClusterVerbs::heal),
+          NODES.verb("clock NODE… TIME", "Make clocks jump ahead", ClusterVerbs::clock),
+          NODES.verb("sleep TIME", "Wait for this time", ClusterVerbs::sleep),
+          NODES.verb(
+              "wait leader|leads NODE|log NODE INDEX|converged [TIME]",
+              "Wait until this is true (default 10s)",
+              ClusterVerbs::await),
+          NODES.verb(
+              "add-node [ID]", "Start one more node, and wait until it votes", ClusterVerbs::add),
+          NODES.verb(
+              "remove-node NODE…", "Remove nodes from the cluster for good", ClusterVerbs::remove));
+
+  /// Each kind of cluster adds this verb itself, because `delay TIME` is a setting of scenarios.
+  public static final Verb DELAY =
+      timed(
+          NODES.verb(
+              "delay NODE… TIME|off", "Delay the messages that nodes send", ClusterVerbs::delay));
+
+  static final String TIMED_HINT =
+      "kill, stop, pause, partition, cut, delay and block take --for TIME, and then end by"
+          + " themselves";
+
+  private static final Duration WAIT_DEFAULT = Duration.ofSeconds(10);
+  private static final String STATUS_HINT = "status shows the state of the nodes";
+
+  private interface Action {
+    /// Returns false if the node was in the wrong state.
+    boolean on(Cluster cluster, String id) throws ClusterException;
+  }
+
+  private ClusterVerbs() {}
+
+  /// The same verb with the option `--for TIME`.
+  private static Verb timed(Verb fault) {
+    return new Verb(
+        fault.kind(),
+        fault.usage(),
+        fault.description(),
+        line -> {
+          line.takeTime();
+          fault.body().run(line);
+        });
+  }
+
+  private static Verb onEach(
+      String name, String description, String done, String otherwise, Action action) {
+    return NODES.verb(
+        name + " NODE…", description, line -> each(line, line.words(), done, otherwise, action));
+  }
+
+  /// `all` skips nodes in the wrong state. A node that is named must be in the right one.
+  private static void each(
+      Line line, List<String> nodes, String done, String otherwise, Action action)
+      throws ClusterException {
+    line.require(!nodes.isEmpty());
+    for (String id : line.cluster.select(nodes)) {
+      requireNoInterrupt("node " + id + " was " + done, "");
+      if (action.on(line.cluster, id)) {
+        line.print(done + " " + id, id);
+      } else if (!nodes.contains(NodeSelector.ALL)) {
+        throw ClusterException.negative("node " + id + " " + otherwise, "");
+      }
+    }
+  }
+
+  private static boolean restart(Cluster cluster, String id) throws ClusterException {
+    cluster.stop(id);
+    requireNoInterrupt("node " + id + " was started again", "run 'start " + id + "' to start it");
+    return cluster.start(id);
+  }
+
+  /// Ends the command if Ctrl-C was pressed. The stop of a node ignores the interrupt.
+  private static void requireNoInterrupt(String next, String hint) throws ClusterException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw ClusterException.unavailable("interrupted before " + next, hint);
+    }
+  }
+
+  /// If the last word is a number with a unit, the nodes resume after this time.
+  private static void pause(Line line) throws ClusterException {
+    List<String> words = line.words();
+    boolean timed =
+        words.size() > 1
+            && words.getLast().matches("[0-9.]+[a-z]+")
+            && !line.cluster.has(words.getLast());
+    Duration time = timed ? Times.of(words.getLast()) : null;
+    List<String> nodes = timed ? words.subList(0, words.size() - 1) : words;
+    each(line, nodes, "paused", "is not running", (cluster, id) -> cluster.pause(id, time));
+  }
+
+  private static void partition(Line line) throws ClusterException {
+    Cluster cluster = line.cluster;
+    List<List<String>> sides =
+        PartitionSides.of(line.words(), cluster.ids(), word -> cluster.select(List.of(word)));
+    cluster.partition(sides);
+    line.data.put("sides", sides);
+    line.print("partitioned " + PartitionSides.describe(sides));
+  }
+
+  /// Accepts `cut 1 2` and `cut 1 > 2`, and the same for groups: `cut 1 2 | 3` and `cut 1 2 > 3`.
+  private static void cut(Line line) throws ClusterException {
+    List<String> words = line.words();
+    boolean pair = words.size() == 2;
+    boolean oneWay = words.contains(">");
+    int middle = pair ? 1 : words.indexOf(oneWay ? ">" : "|");
+    int second = pair ? 1 : middle + 1;
+    if (middle < 1 || second == words.size()) {
+      throw ClusterException.usage(
+          "usage: cut NODE NODE, cut NODE… | NODE…, or cut NODE… > NODE… for one direction",
+          Line.NODE_HINT);
+    }
+    List<String> from = line.cluster.select(words.subList(0, middle));
+    List<String> to = line.cluster.select(words.subList(second, words.size()));
+    if (!Collections.disjoint(from, to)) {
+      throw ClusterException.usage(
+          "a node cannot be cut off from itself", "name two different nodes");
+    }
+    line.cluster.cut(from, to, !oneWay);
+    String between = pair ? " " : " " + words.get(middle) + " ";
+    line.print("cut " + String.join(" ", from) + between + String.join(" ", to));
+  }
+
+  private static void delay(Line line) throws ClusterException {
+    List<String> words = line.words(2, Integer.MAX_VALUE);
+    // `delay 1 2` without its time must not delay node 1 by two seconds.
+    line.require(!words.getLast().matches("[1-9][0-9]*"));
+    Duration by = words.getLast().equals("off") ? Duration.ZERO : Times.of(words.getLast());
+    if (by.compareTo(FaultLimits.DELAY_MAX) > 0) {
+      throw ClusterException.usage(
+          "a delay may be at most 1m, not " + words.getLast(), "use 'partition' to cut links");
+    }
+    String sends =
+        by.isZero() ? " sends without a delay" : " sends with a delay of " + Times.text(by);
+    List<String> nodes = words.subList(0, words.size() - 1);
+    for (String id : line.cluster.select(nodes)) {
+      if (line.cluster.delay(id, by)) {
+        line.print("node " + id + sends, id);
+      } else if (!nodes.contains(NodeSelector.ALL)) {
+        throw ClusterException.negative("node " + id + " is down", "");
+      }
+    }
+    line.data.put("delayMillis", by.toMillis());
+  }
+
+  private static void heal(Line line) throws ClusterException {
+    line.require(line.words().isEmpty());
+    line.cluster.heal();
+    line.data.put("healed", true);
+    line.print("healed");
+  }
+
+  private static void clock(Line line) throws ClusterException {
+    List<String> words = line.words(2, Integer.MAX_VALUE);
+    Duration by = Times.of(words.getLast());
+    if (by.compareTo(MachineFaultsClient.JUMP_MAX) > 0 && !line.cluster.allowsLongJumps()) {
+      throw ClusterException.usage(
+          "a clock can jump by a day at most, not by " + words.getLast(),
+          "repeat the command for a longer time");
+    }
+    String ahead = " ahead by " + Times.text(by) + " more than before";
+    List<String> nodes = words.subList(0, words.size() - 1);
+    for (String id : line.cluster.select(nodes)) {
+      switch (line.cluster.jumpClock(id, by)) {
+        case DONE -> line.print("the clock of " + id + " is" + ahead);
+        case WHEN_RESUMED -> line.print("when " + id + " is resumed, its clock will be" + ahead);
+        case NODE_IS_DOWN -> {
+          if (!nodes.contains(NodeSelector.ALL)) {
+            throw ClusterException.negative("node " + id + " is down", "");
+          }
+        }
+      }
+    }
+  }
+
+  private static void sleep(Line line) throws ClusterException {
+    line.cluster.sleep(Times.of(line.words(1, 1).getFirst()));
+  }
+
+  private static void add(Line line) throws ClusterException {
+    List<String> id = line.words(0, 1);
+    line.print("added " + line.cluster.add(id.isEmpty() ? null : id.getFirst()));
+  }
+
+  private static void remove(Line line) throws ClusterException {
+    List<String> leaving = line.cluster.select(line.words(1, Integer.MAX_VALUE));
+    line.cluster.remove(leaving);
+    leaving.forEach(id -> line.print("removed " + id));
+  }
+
+  private static void await(Line line) throws ClusterException {
+    List<String> words = line.words(1, 4);
+    line.require(CONDITIONS.contains(words.getFirst()));
+    switch (words.getFirst()) {
+      case "leader" -> awaitLeader(line, timeout(line, 1), "");
+      case "leads" -> awaitLeader(line, timeout(line, 2), line.cluster.selectOne(words.get(1)));
+      case "log" -> awaitLog(line, timeout(line, 3), line.index(2));
+      default -> awaitConverged(line, timeout(line, 1));
+    }
+  }
+
+  /// The optional time that follows the words of a condition.
+  private static Duration timeout(Line line, int conditionWords) throws ClusterException {
+    List<String> words = line.words(conditionWords, conditionWords + 1);
+    return words.size() > conditionWords
+        ? Times.of(words.getLast())
+        : line.cluster.stretched(WAIT_DEFAULT);
+  }
+
+  /// @param id the node that is to lead; empty for any node
+  private static void awaitLeader(Line line, Duration timeout, String id) throws ClusterException {
+    Observation view = line.cluster.await(it -> leader(it, id).isPresent(), timeout);
+    String failure = id.isEmpty() ? "no leader" : "node " + id + " did not become the leader";
+    String hint =
+        view.majorityIsConnected() ? STATUS_HINT : line.cluster.waitFailures().noMajority();
+    Observation.Leader leader = leader(view, id).orElseThrow(() -> late(failure, timeout, hint));
+    line.print("leader " + leader.id() + " term " + leader.term());
+  }
+
+  private static Optional<Observation.Leader> leader(Observation view, String id) {
+    return view.leader().filter(leader -> id.isEmpty() || leader.id().equals(id));
+  }
+
+  private static void awaitLog(Line line, Duration timeout, long index) throws ClusterException {
+    Cluster cluster = line.cluster;
+    String id = cluster.selectOne(line.words().get(1));
+    Observation view = cluster.await(it -> cluster.lastIndex(id, it) >= index, timeout);
+    long last = cluster.lastIndex(id, view);
+    if (last < index) {
+      throw late("the log of node " + id + " did not reach " + index, timeout, STATUS_HINT);
+    }
+    line.print("the log of " + id + " reaches " + last);
+  }
+
+  private static void awaitConverged(Line line, Duration timeout) throws ClusterException {
+    Cluster cluster = line.cluster;
+    Convergence goal = new Convergence();
+    if (!cluster.hasReached(goal, cluster.await(it -> cluster.hasReached(goal, it), timeout))) {
+      throw late(cluster.waitFailures().disagreement(), timeout, cluster.waitFailures().lag());
+    }
+    line.print("converged at index " + goal.index() + " term " + goal.term());
+  }
+
+  private static ClusterException late(String failure, Duration timeout, String hint) {
+    return ClusterException.negative(failure + " within " + Times.text(timeout), hint);
+  }
+}

@@ -1,0 +1,39 @@
+package io.raftctl.lab.script;
+
+import io.raftctl.client.ClusterException;
+import java.util.List;
+
+/// The commands of the command line. The package `cli` implements this interface, because `script`
+/// never imports `cli`.
+public interface CommandLine {
+  /// The names of the commands that are useful at the prompt.
+  List<String> names();
+
+  /// Whether this is a command of raftctl that the prompt lacks.
+  boolean needsShell(String name);
+
+  /// A description of a command in one line, without a full stop.
+  ///
+  /// @param name one of `names`
+  String summary(String name);
+
+  /// The words of which the first argument of a command must be one, such as the actions of
+  /// `member`; empty if it may be any word.
+  ///
+  /// @param name one of `names`
+  List<String> choices(String name);
+
+  /// Runs one command in this process, and returns its exit code. The command writes its own output
+  /// and errors.
+  ///
+  /// @param words the command's name and its arguments
+  /// @param endpoints the nodes to ask if the arguments name none, the leader first
+  /// @param slow the factor by which the cluster is slower than usual
+  int run(List<String> words, List<String> endpoints, int slow);
+
+  /// Refuses a command whose options or arguments cannot be parsed. It does not run it.
+  void check(List<String> words) throws ClusterException;
+
+  /// Reports a failure to the user as all commands do, and returns its exit code.
+  int report(ClusterException failure);
+}

@@ -1,0 +1,137 @@
+package io.raftctl.lab.script;
+
+import static io.raftctl.lab.script.Verb.Kind.OTHER;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.lab.script.Verb.Kind;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Runs one line of a prompt or a script on a cluster: finds its [Verb], and reports its failure.
+public final class Interpreter {
+  /// The result of a line.
+  ///
+  /// @param exitCode the exit code of the same command in a shell
+  /// @param ends whether the session ends
+  public record Result(int exitCode, boolean ends) {
+    static final Result DONE = new Result(0, false);
+  }
+
+  private static final String AT_EXAMPLE = "for example: at 3 get k";
+
+  private final Cluster cluster;
+  private final ToIntFunction<ClusterException> report;
+  private final PrintStream out;
+  private final List<Verb> verbs = new ArrayList<>(ClusterVerbs.ALL); // In the order of the help.
+
+  /// @param report reports a failure to the user, and returns its exit code
+  public Interpreter(Cluster cluster, ToIntFunction<ClusterException> report, PrintStream out) {
+    this.cluster = cluster;
+    this.report = report;
+    this.out = out;
+    verbs.addAll(cluster.verbs());
+    verbs.addAll(ScriptRunner.VERBS);
+    verbs.add(OTHER.verb("at NODE COMMAND…", "Run a command that asks this node first", this::at));
+    verbs.add(
+        OTHER.verb("help [COMMAND]", "Show the list of commands, or the help of one", this::help));
+    for (String name : List.of("exit", "quit")) {
+      verbs.add(
+          OTHER.verb(
+              name, "End the session, as Ctrl-D does", it -> it.result = new Result(0, true)));
+    }
+    // The commands of raftctl keep the order of `raftctl help`.
+    verbs.sort(
+        Comparator.comparing(Verb::kind)
+            .thenComparing(verb -> verb.kind() == Kind.RAFTCTL ? "" : verb.name()));
+  }
+
+  public Cluster cluster() {
+    return cluster;
+  }
+
+  /// The names of the verbs, for completion and for suggestions.
+  public List<String> names() {
+    return verbs.stream().filter(it -> it.kind() != Kind.SETTING).map(Verb::name).sorted().toList();
+  }
+
+  public Result run(String line) {
+    try {
+      List<String> words = CommandWords.of(line);
+      return words.isEmpty() ? Result.DONE : cluster.run(() -> run(words));
+    } catch (ClusterException e) {
+      return new Result(report.applyAsInt(e), cluster.isBroken());
+    } finally {
+      out.flush();
+    }
+  }
+
+  private Result run(List<String> words) throws ClusterException {
+    Verb verb = verb(words.getFirst());
+    boolean asksForHelp = words.contains("--help") || words.contains("-h");
+    return verb.kind() == Kind.NODES && asksForHelp
+        ? explain(verb)
+        : run(verb, words.subList(1, words.size()), null);
+  }
+
+  private Result run(Verb verb, List<String> arguments, @Nullable String at)
+      throws ClusterException {
+    Line line = new Line(cluster, out, verb, arguments, at);
+    verb.body().run(line);
+    return line.result;
+  }
+
+  private Verb verb(String name) throws ClusterException {
+    return verbs.stream()
+        .filter(verb -> verb.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> cluster.unknownVerb(name, names()));
+  }
+
+  /// Runs a command that knows only one node, which may name the leader.
+  private void at(Line line) throws ClusterException {
+    List<String> words = line.words();
+    if (words.size() < 2) {
+      throw ClusterException.usage("usage: at NODE COMMAND…", AT_EXAMPLE);
+    }
+    String node = cluster.selectOne(words.getFirst());
+    Verb verb = verb(words.get(1));
+    if (verb.kind() != Kind.CLIENT && verb.kind() != Kind.RAFTCTL) {
+      throw ClusterException.usage("'at' cannot run '" + verb.name() + "'", AT_EXAMPLE);
+    }
+    line.result = run(verb, words.subList(2, words.size()), node);
+  }
+
+  private void help(Line line) throws ClusterException {
+    if (!line.words().isEmpty()) {
+      line.result = explain(verb(line.words().getFirst()));
+      return;
+    }
+    Kind section = null;
+    for (Verb verb : verbs.stream().filter(it -> it.kind() != Kind.SETTING).toList()) {
+      if (verb.kind() != section) {
+        section = verb.kind();
+        out.println(section.heading);
+      }
+      out.println("  %-29s  %s".formatted(verb.usage(), verb.description().get()));
+    }
+    out.println(Line.NODE_HINT + ". A # starts a comment.");
+    if (cluster.hasTimedFaults()) {
+      out.println(ClusterVerbs.TIMED_HINT + ".");
+    }
+  }
+
+  private Result explain(Verb verb) throws ClusterException {
+    if (verb.kind() == Kind.RAFTCTL) {
+      return run(verb, List.of("--help"), null);
+    }
+    out.println(verb.usage() + "\n  " + verb.description().get() + ".");
+    if (verb.usage().contains("NODE")) {
+      out.println("  " + Line.NODE_HINT + ".");
+    }
+    return Result.DONE;
+  }
+}

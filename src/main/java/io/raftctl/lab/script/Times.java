@@ -1,0 +1,59 @@
+package io.raftctl.lab.script;
+
+import io.raftctl.client.ClusterException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Times as people write them: `500ms`, `0.5s`, `2m`, `1h`.
+public final class Times {
+  private static final Pattern SHAPE = Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,3})?)(ms|s|m|h)");
+
+  /// More hours may not fit into a number of nanoseconds.
+  private static final Duration IN_SCRIPTS_MAX = Duration.ofHours(1_000_000);
+
+  private Times() {}
+
+  /// A time in a script, where a number without a unit means seconds.
+  public static Duration of(String text) throws ClusterException {
+    Duration time =
+        parse(text.matches("[0-9.]+") ? text + "s" : text)
+            .orElseThrow(
+                () ->
+                    ClusterException.usage(
+                        "'" + text + "' is not a time", "write it like 500ms, 5s or 2m"));
+    if (time.compareTo(IN_SCRIPTS_MAX) > 0) {
+      throw ClusterException.usage(
+          "'" + text + "' is longer than " + IN_SCRIPTS_MAX.toHours() + "h", "");
+    }
+    return time;
+  }
+
+  /// A time with its unit; nothing if the text is not one.
+  public static Optional<Duration> parse(String text) {
+    Matcher shape = SHAPE.matcher(text);
+    if (!shape.matches()) {
+      return Optional.empty();
+    }
+    long unitMicros =
+        switch (shape.group(2)) {
+          case "ms" -> 1_000;
+          case "s" -> 1_000_000;
+          case "m" -> 60_000_000;
+          default -> 3_600_000_000L;
+        };
+    BigDecimal micros = new BigDecimal(shape.group(1)).multiply(BigDecimal.valueOf(unitMicros));
+    return Optional.of(Duration.of(micros.longValueExact(), ChronoUnit.MICROS));
+  }
+
+  /// Uses seconds for whole seconds.
+  public static String text(Duration time) {
+    BigDecimal millis = BigDecimal.valueOf(time.toNanos(), 6);
+    return time.toNanos() % 1_000_000_000 == 0
+        ? time.toSeconds() + "s"
+        : millis.stripTrailingZeros().toPlainString() + "ms";
+  }
+}

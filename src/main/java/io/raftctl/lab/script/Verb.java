@@ -1,0 +1,42 @@
+package io.raftctl.lab.script;
+
+import io.raftctl.client.ClusterException;
+import java.util.function.Supplier;
+
+/// The first word of a line, with its help and its effect.
+///
+/// @param usage the name and the arguments
+/// @param description one line without a full stop. It is computed on demand, because the
+///   description of a command of raftctl loads the classes of that command
+public record Verb(Kind kind, String usage, Supplier<String> description, Body body) {
+  /// The sections of the help, in their order.
+  public enum Kind {
+    NODES("Nodes and links:"),
+    /// A request to a simulated cluster.
+    CLIENT("Clients and operators:"),
+    /// A command of the shell, which prints its own help.
+    RAFTCTL("Commands of raftctl:"),
+    OTHER("Other lines:"),
+    /// A property of the cluster. Settings are neither listed nor suggested.
+    SETTING("");
+
+    final String heading;
+
+    Kind(String heading) {
+      this.heading = heading;
+    }
+
+    public Verb verb(String usage, String description, Body body) {
+      return new Verb(this, usage, () -> description, body);
+    }
+  }
+
+  /// The effect of a verb.
+  public interface Body {
+    void run(Line line) throws ClusterException;
+  }
+
+  public String name() {
+    return usage.split(" ", 2)[0];
+  }
+}

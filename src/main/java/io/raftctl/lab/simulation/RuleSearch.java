@@ -1,0 +1,129 @@
+package io.raftctl.lab.simulation;
+
+import io.raftctl.lab.simulation.config.LoadConfig;
+import io.raftctl.lab.simulation.config.WorldConfig;
+import io.raftctl.lab.simulation.config.WorldText;
+import io.raftctl.lab.simulation.fault.Rule;
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.script.Action;
+import io.raftctl.lab.simulation.script.Action.Request;
+import io.raftctl.lab.simulation.script.Script;
+import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// Searches for a run in which a missing rule does harm, and shrinks it.
+///
+/// The worlds are small and short, and have only the faults against which the rule protects. Their
+/// times, requests and faults are random.
+public final class RuleSearch {
+  private static final String HARM = "harm";
+
+  /// A run with a harm.
+  ///
+  /// @param whole the run of the seed
+  public record Found(long seed, Script whole, Simulation.Shrunk shrunk) {}
+
+  private final Rule rule;
+  private final int nodes;
+  private final InjectedBug bug;
+
+  /// @param nodes the size of the clusters; 0 for the smallest one that shows the harm
+  public RuleSearch(Rule rule, int nodes) {
+    this.rule = rule;
+    this.nodes = nodes > 0 ? nodes : rule == Rule.JOINT_CONSENSUS ? 5 : 3;
+    this.bug =
+        InjectedBug.without(
+            rule,
+            harm -> {
+              throw new Violation(HARM + ": " + harm.text());
+            });
+  }
+
+  /// Runs a seed. A run also ends without a harm if a node notices its damage early, and halts.
+  ///
+  /// @param stopped whether to end the shrinking early
+  /// @return null if the seed does no harm
+  public @Nullable Found run(long seed, BooleanSupplier stopped) {
+    ScriptedWorld world = new ScriptedWorld(seed, world(seed), RunObservers.none(), bug);
+    try {
+      draw(world);
+      return null;
+    } catch (RuntimeException | AssertionError e) {
+      SimulationFailure failure = new SimulationFailure(world, RunOptions.NONE, e);
+      return failure.invariant().equals(HARM)
+          ? new Found(seed, failure.script(), Simulation.shrink(failure, _ -> {}, stopped, bug))
+          : null;
+    }
+  }
+
+  private WorldConfig world(long seed) {
+    RandomGenerator random = RandomSources.of(seed, "world");
+    Map<String, String> settings = new TreeMap<>();
+    settings.put("nodes", Integer.toString(nodes));
+    settings.put("spares", "0");
+    settings.put("features", rule == Rule.PRE_VOTE ? "all" : "paper");
+    settings.put("bookkeeping", "off");
+    settings.put("election-ticks", "10");
+    settings.put("delay", (5 + random.nextInt(rule == Rule.STORED_VOTE ? 300 : 40)) + "ms");
+    settings.put("troubles", "partitions,flaps");
+    switch (rule) {
+      case STORED_VOTE -> settings.put("troubles", "crashes,storms");
+      case TRUNCATE_AT_CONFLICT -> {
+        settings.put("overtaking", "on");
+        settings.put("duplicates", "50");
+      }
+      case OWN_TERM_COMMIT -> settings.put("message-bytes", "1");
+      case INSTALL_SNAPSHOT -> settings.put("snapshot-bytes", "500");
+      case JOINT_CONSENSUS -> settings.put("troubles", "partitions");
+      default -> {}
+    }
+    return WorldText.world(settings);
+  }
+
+  private void draw(ScriptedWorld world) {
+    world.begin();
+    // An early harm has a short story. Figure 8 and a follower that is stuck need more time.
+    boolean isSlow = rule == Rule.OWN_TERM_COMMIT || rule == Rule.INSTALL_SNAPSHOT;
+    long busyMicros = isSlow ? 3_000_000 : rule == Rule.STORED_VOTE ? 700_000 : 1_500_000;
+    int requests = rule == Rule.STORED_VOTE ? 0 : rule == Rule.READ_QUORUM ? 12 : 3;
+    LoadConfig pace = new LoadConfig(1, requests, 200_000, busyMicros, 150_000, 0.5, true, 1);
+    RandomGenerator demand = RandomSources.of(world.seed(), "demand");
+    new RequestSchedule(1, world, pace, demand, this::request).start();
+    new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis")).start();
+    if (rule == Rule.JOINT_CONSENSUS) {
+      world.cluster().fromOutside(demand.nextLong(busyMicros), () -> removeTwo(world, demand));
+    }
+    world.pass(busyMicros);
+  }
+
+  /// Asks each leader to remove two other voters.
+  private static void removeTwo(ScriptedWorld world, RandomGenerator random) {
+    for (NodeId node : world.nodes()) {
+      List<NodeId> voters = new ArrayList<>(world.nodes());
+      voters.remove(node);
+      while (!voters.isEmpty() && voters.size() > world.nodes().size() - 3) {
+        voters.remove(random.nextInt(voters.size()));
+      }
+      voters.add(node);
+      world.perform(new Action.Change(node, voters, List.of()));
+    }
+  }
+
+  private Request request(RandomGenerator random) {
+    if (rule == Rule.SESSIONS) {
+      return new Request.Incr();
+    }
+    boolean reads = rule == Rule.READ_QUORUM && random.nextBoolean();
+    return reads ? new Request.Get("x", Consistency.LINEARIZABLE) : new Request.Put("x");
+  }
+}

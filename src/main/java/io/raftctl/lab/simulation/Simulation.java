@@ -1,0 +1,198 @@
+package io.raftctl.lab.simulation;
+
+import io.raftctl.lab.simulation.config.LoadConfig;
+import io.raftctl.lab.simulation.config.RandomWorlds;
+import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.invariants.DurableModel;
+import io.raftctl.lab.simulation.invariants.MemberHistory;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.script.Action;
+import io.raftctl.lab.simulation.script.Script;
+import io.raftctl.lab.simulation.script.Shrinker;
+import io.raftctl.lab.simulation.time.RandomSources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The run of one seed: a cluster of production nodes with simulated disks, network and clocks.
+/// Faults occur for a while; after the last one the cluster must recover.
+///
+/// Everything runs on the calling thread. The same seed and the same code give the same run, with
+/// the same hash of the trace.
+public final class Simulation {
+  /// The result of a run.
+  ///
+  /// @param traceHash a hash of the run, which is the same for the same seed and the same code
+  /// @param steps the number of events
+  /// @param simulatedMicros the simulated duration
+  /// @param acknowledged the number of acknowledged writes
+  /// @param reads the number of answered reads
+  public record Report(
+      long seed, long traceHash, long steps, long simulatedMicros, long acknowledged, long reads) {}
+
+  /// Limits the number of runs, so that the search ends after some minutes.
+  private static final int SHRINK_RUNS_MAX = 2_000;
+
+  private Simulation() {}
+
+  /// Runs a seed to its end.
+  ///
+  /// @throws SimulationFailure if the run violates an invariant
+  public static Report run(long seed) {
+    return run(seed, RunOptions.NONE, RunObservers.none());
+  }
+
+  /// The same with options and observers.
+  public static Report run(long seed, RunOptions options, RunObservers observers) {
+    return run(seed, options, observers, InjectedBug.NONE);
+  }
+
+  /// Repeats a recorded run, or a shrunk one.
+  ///
+  /// @throws SimulationFailure if the run violates an invariant
+  public static Report run(Script script) {
+    return run(script, RunObservers.none(), InjectedBug.NONE);
+  }
+
+  /// A shrunk run that still fails, and the number of runs needed to find it.
+  public record Shrunk(Script script, int runs) {}
+
+  /// Makes a failed run shorter, as long as it still breaks the same invariant.
+  ///
+  /// @param progress gets each smaller script
+  /// @param stopped whether to return the smallest script so far
+  public static Shrunk shrink(
+      SimulationFailure failure, Consumer<Script> progress, BooleanSupplier stopped) {
+    return shrink(failure, progress, stopped, InjectedBug.NONE);
+  }
+
+  static Shrunk shrink(
+      SimulationFailure failure,
+      Consumer<Script> progress,
+      BooleanSupplier stopped,
+      InjectedBug injectedBug) {
+    Shrinker shrinker =
+        new Shrinker(
+            script -> broken(script, failure, injectedBug), progress, stopped, SHRINK_RUNS_MAX);
+    return new Shrunk(shrinker.shrink(failure.script()), shrinker.runs());
+  }
+
+  /// The script up to its failure if it breaks the same invariant; otherwise null.
+  private static @Nullable Script broken(
+      Script script, SimulationFailure original, InjectedBug injectedBug) {
+    try {
+      run(script, RunObservers.none(), injectedBug);
+      return null;
+    } catch (SimulationFailure broken) {
+      return broken.invariant().equals(original.invariant()) ? broken.script() : null;
+    }
+  }
+
+  static Report run(
+      long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
+    return runRecorded(seed, options, observers, injectedBug).report;
+  }
+
+  /// A run and its recorded actions.
+  record RecordedRun(Report report, Script script) {}
+
+  static RecordedRun runRecorded(
+      long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
+    RandomWorlds worlds = RandomWorlds.of(seed, options);
+    ScriptedWorld world = new ScriptedWorld(seed, worlds.world(), observers, injectedBug);
+    Report report = run(world, options, () -> draw(world, worlds.pace()));
+    return new RecordedRun(report, world.script());
+  }
+
+  static Report run(Script script, RunObservers observers, InjectedBug injectedBug) {
+    ScriptedWorld world = new ScriptedWorld(script.seed(), script.world(), observers, injectedBug);
+    return run(world, RunOptions.NONE, () -> follow(world, script));
+  }
+
+  private static Report run(ScriptedWorld world, RunOptions options, Runnable action) {
+    try {
+      world.begin();
+      action.run();
+      countAtEnd(world.cluster());
+      return report(world);
+    } catch (RuntimeException | AssertionError e) {
+      throw new SimulationFailure(world, options, e);
+    }
+  }
+
+  /// Performs the actions that the seed draws.
+  private static void draw(ScriptedWorld world, LoadConfig pace) {
+    world.cluster().machines().forEach(machine -> world.perform(new Action.Start(machine.id())));
+    List<RequestSchedule> requests = new ArrayList<>();
+    for (int client = 1; client <= pace.clients(); client++) {
+      requests.add(
+          new RequestSchedule(
+              client,
+              world,
+              pace,
+              RandomSources.of(world.seed(), "demand " + client),
+              RequestSchedule::ofKeys));
+    }
+    if (!world.cluster().config().core().appliesAsync()) { // A program has no revisions.
+      requests.add(
+          new RequestSchedule(
+              pace.clients() + 1,
+              world,
+              pace.ofStore(),
+              RandomSources.of(world.seed(), "demand of the store"),
+              RequestSchedule::ofStore));
+    }
+    requests.forEach(RequestSchedule::start);
+    FaultSchedule faults =
+        new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis"));
+    faults.start();
+    world.pass(pace.busyMicros());
+    faults.stop();
+    requests.forEach(RequestSchedule::stop);
+    world.settle();
+  }
+
+  /// Performs the actions of a script.
+  private static void follow(ScriptedWorld world, Script script) {
+    for (Script.Moment moment : script.moments()) {
+      world.pass(moment.micros() - world.nowMicros());
+      moment.actions().forEach(world::perform);
+    }
+    world.pass(script.endMicros() - world.nowMicros());
+    if (script.settles()) {
+      world.settle();
+    }
+  }
+
+  /// Adds the marks that the parts of a world have counted themselves during the run.
+  private static void countAtEnd(World cluster) {
+    Coverage coverage = cluster.coverage();
+    MemberHistory history = cluster.safety().history();
+    coverage.reach(Mark.MEMBERS_CHANGED, history.changes());
+    coverage.reach(Mark.NODE_JOINED, history.joins());
+    coverage.reach(Mark.JOINER_DISMISSED, history.failedJoins());
+    coverage.reach(Mark.NODE_MOVED, history.moves());
+    coverage.reach(Mark.MESSAGE_LOST, cluster.network().lost());
+    for (SimulatedNode node : cluster.machines()) {
+      node.disk().countRefusedSnapshots();
+      DurableModel model = cluster.safety().disk(node.id());
+      coverage.reach(Mark.MISDIRECTED_REPAIRED, model.misdirectedRepaired());
+    }
+  }
+
+  static Report report(ScriptedWorld world) {
+    World cluster = world.cluster();
+    SimulatedClients workload = world.workload();
+    return new Report(
+        world.seed(),
+        cluster.trace().hash(),
+        cluster.steps(),
+        cluster.nowMicros(),
+        workload.acknowledged(),
+        workload.reads());
+  }
+}

@@ -1,0 +1,195 @@
+package io.raftctl.lab.simulation.config;
+
+import io.raftctl.lab.simulation.fault.ActiveFaults;
+import io.raftctl.lab.simulation.fault.NamedFault;
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.raft.RaftConfig;
+import io.raftctl.statemachine.session.SessionLimits;
+import java.util.EnumSet;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/// Draws a world from a seed. This is swarm testing: every seed draws its own mix of faults, and
+/// many rates are zero, so that a fault that masks another is often absent.
+///
+/// Most worlds are busy: everything happens within seconds. Some have the pace of production:
+/// elections take seconds, and quiet times cost little. In some the nodes are far apart and have
+/// the default timeouts.
+public record RandomWorlds(WorldConfig world, LoadConfig pace) {
+  private static final int PRODUCTION_ONE_IN = 8;
+  private static final int PRODUCTION_TICKS = 300;
+  private static final int FAR_ONE_IN = 8;
+  private static final int FAR_TICKS = 30;
+
+  /// Half of a round trip of 50 to 400 ms.
+  private static final long DISTANCE_MICROS_MIN = 25_000;
+
+  private static final long DISTANCE_MICROS_MAX = 200_000;
+
+  /// The world of a seed.
+  public static RandomWorlds of(long seed) {
+    return of(seed, RunOptions.NONE);
+  }
+
+  /// The world of a seed with the user's options.
+  public static RandomWorlds of(long seed, RunOptions options) {
+    RandomGenerator random = new SplittableRandom(seed).split();
+    ActiveFaults faults = new ActiveFaults(options, new SplittableRandom(~seed));
+    RandomWorlds busy = new Draw(random, faults).draw(options).asSuspended(seed).asFar(seed);
+    boolean production = RandomSources.of(seed, "pace").nextInt(PRODUCTION_ONE_IN) == 0;
+    return production
+        ? new RandomWorlds(busy.world.withElections(PRODUCTION_TICKS), busy.pace.ofProduction())
+        : busy;
+  }
+
+  /// In half of the worlds with paused nodes, the whole machines are suspended.
+  private RandomWorlds asSuspended(long seed) {
+    boolean suspended =
+        world.has(FaultConfig.PAUSES) && RandomSources.of(seed, "suspension").nextBoolean();
+    return suspended ? new RandomWorlds(world.with(FaultConfig.SUSPENSIONS), pace) : this;
+  }
+
+  private RandomWorlds asFar(long seed) {
+    RandomGenerator random = RandomSources.of(seed, "distance");
+    if (random.nextInt(FAR_ONE_IN) > 0) {
+      return this;
+    }
+    long micros = random.nextLong(DISTANCE_MICROS_MIN, DISTANCE_MICROS_MAX + 1);
+    return new RandomWorlds(world.withElections(FAR_TICKS).over(micros), pace);
+  }
+
+  /// Draws the parts of a world. Their order must not change, because it determines the world of a
+  /// seed.
+  private record Draw(RandomGenerator random, ActiveFaults faults) {
+    RandomWorlds draw(RunOptions options) {
+      int drawn = pick(1, 2, 3, 3, 3, 4, 5, 5, 7);
+      LoadConfig pace = pace();
+      int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP_CHURN) ? 1 : 0, pick(0, 1, 2, 2));
+      RotConfig rot = rot();
+      EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
+      WorldConfig world =
+          new WorldConfig(
+              options.nodes() > 0 ? options.nodes() : drawn,
+              spares,
+              links(),
+              disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS)),
+              core(),
+              possibleFaults);
+      return new RandomWorlds(world, pace);
+    }
+
+    private LoadConfig pace() {
+      return new LoadConfig(
+          pick(1, 3, 8, 20),
+          pick(1, 1, 3, 10),
+          pick(30, 30, 300, 2_000) * 1_000L,
+          pick(3, 6, 12, 40) * 1_000_000L,
+          faultMicrosMean(pick(0, 20, 100, 400, 1_500) * 1_000L),
+          pick(0, 50, 90) / 100.0,
+          faults.isNamed(),
+          1);
+    }
+
+    /// Faults that the user has chosen occur in each world, even in a short one.
+    private long faultMicrosMean(long drawn) {
+      return faults.isNamed() ? Math.clamp(drawn, 20_000, 400_000) : drawn;
+    }
+
+    private LinkConfig links() {
+      return new LinkConfig(
+          faults.rate(pick(0, 0, 1, 5, 30) / 100.0),
+          faults.rate(pick(0, 0, 5, 50) / 100.0),
+          0,
+          pick(500, 2_000, 20_000, 150_000),
+          oneIn(3));
+    }
+
+    private DiskConfig disks(RotConfig rot, boolean fills) {
+      long syncMicrosMin = faults.isNamed(NamedFault.SLOW_DISK) ? 20_000 : 0;
+      return new DiskConfig(
+          Math.max(syncMicrosMin, pick(200, 2_000, 20_000, 200_000)),
+          fills,
+          rot,
+          faults.mayHave(NamedFault.BIT_ROT, !oneIn(3)),
+          faults.has(NamedFault.BIT_ROT, oneIn(2)),
+          faults.has(NamedFault.BIT_ROT, !oneIn(3)));
+    }
+
+    /// If the user has chosen faults, entries are damaged in each world with bit rot, unless the
+    /// world also has lost disks or changes of the members ([ActiveFaults]).
+    private RotConfig rot() {
+      RotConfig drawn =
+          switch (random.nextInt(12)) {
+            case 0, 1, 2 -> RotConfig.SPARED;
+            case 3 -> RotConfig.ANY;
+            default -> RotConfig.NONE;
+          };
+      if (!faults.isNamed()) {
+        return drawn;
+      }
+      boolean stay =
+          !faults.isNamed(NamedFault.LOST_DISK) && !faults.isNamed(NamedFault.MEMBERSHIP_CHURN);
+      if (!faults.isNamed(NamedFault.BIT_ROT) || !stay) {
+        return RotConfig.NONE;
+      }
+      return drawn == RotConfig.NONE ? RotConfig.SPARED : drawn;
+    }
+
+    private NodeConfig core() {
+      return new NodeConfig(
+          pick(4, 10, 30),
+          new RaftConfig.Features(!oneIn(4), !oneIn(4)),
+          pick(2 << 10, 2 << 10, 4 << 10, 16 << 10, 256 << 10),
+          Math.min(
+              faults.isNamed(NamedFault.FULL_DISK) ? 10_000 : 1 << 30,
+              pick(500, 2_000, 10_000, 1 << 30)),
+          oneIn(2)
+              ? RaftConfig.Limits.DEFAULT
+              : new RaftConfig.Limits(pick(60, 500, 4_000), pick(100, 2_000), 10_000, 1_000),
+          oneIn(2)
+              ? SessionLimits.DEFAULT
+              : new SessionLimits(pick(2, 4, 10), pick(600, 4_000), 10_000),
+          faults.hasNameless(oneIn(3)),
+          true);
+    }
+
+    private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {
+      EnumSet<FaultConfig> all = EnumSet.noneOf(FaultConfig.class);
+      put(
+          all,
+          FaultConfig.CRASHES,
+          faults.hasAny(oneIn(2), NamedFault.CRASH_STORM, NamedFault.BIT_ROT));
+      put(all, FaultConfig.STORMS, faults.has(NamedFault.CRASH_STORM, oneIn(4)));
+      put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneIn(2)));
+      put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)));
+      put(all, FaultConfig.PAUSES, faults.hasNameless(oneIn(4)));
+      put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK_JUMP, oneIn(4)));
+      put(all, FaultConfig.TRANSFERS, faults.hasNameless(oneIn(3)));
+      put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.JOINS, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.MOVES, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.FULL_DISKS, faults.has(NamedFault.FULL_DISK, oneIn(2)));
+      put(all, FaultConfig.FAILING_DISKS, faults.hasNameless(oneIn(4)));
+      put(all, FaultConfig.HANGING_DISKS, faults.has(NamedFault.SLOW_DISK, oneIn(4)));
+      boolean wipes = faults.has(NamedFault.LOST_DISK, !oneIn(4));
+      // If damaged entries must be repaired, no node loses its disk with the intact copies.
+      put(all, FaultConfig.LOST_DISKS, wipes && rot != RotConfig.SPARED);
+      return all;
+    }
+
+    private static void put(EnumSet<FaultConfig> all, FaultConfig fault, boolean there) {
+      if (there) {
+        all.add(fault);
+      }
+    }
+
+    private boolean oneIn(int choices) {
+      return random.nextInt(choices) == 0;
+    }
+
+    private int pick(int... choices) {
+      return choices[random.nextInt(choices.length)];
+    }
+  }
+}

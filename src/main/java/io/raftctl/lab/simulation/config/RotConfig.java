@@ -1,0 +1,13 @@
+package io.raftctl.lab.simulation.config;
+
+/// The entries that are damaged on a node's disk in a power loss.
+public enum RotConfig {
+  NONE,
+
+  /// Entries whose copy on another node is spared: the cluster must repair them.
+  SPARED,
+
+  /// Any entries: if no node has an intact copy, the cluster may stop answering, but must not give
+  /// wrong answers.
+  ANY
+}

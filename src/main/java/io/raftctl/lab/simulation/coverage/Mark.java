@@ -1,0 +1,120 @@
+package io.raftctl.lab.simulation.coverage;
+
+import java.util.Locale;
+
+/// An event that some seeds must reach. If none of many seeds reaches it, they test nothing about
+/// it.
+public enum Mark {
+  /// A leader steps down in its own term, for example because no majority answers.
+  LEADER_STEPPED_DOWN,
+  /// A leader learns that there is a later term.
+  LEADER_DEPOSED,
+  /// Two nodes lead at once, in different terms.
+  TWO_LEADERS,
+  /// An election ends without a winner, and a candidate begins the next one.
+  ELECTION_WITHOUT_WINNER,
+  /// A candidate becomes a follower in its own term, for example because another node leads it.
+  CANDIDATE_YIELDS,
+  /// A pre-candidate becomes a follower again.
+  PRE_CANDIDATE_YIELDS,
+  /// A leader is not a voter in the configuration that it has to commit.
+  REMOVED_LEADER,
+  /// Entries are replaced by those of another leader.
+  ENTRIES_REPLACED,
+  /// A leader commits entries of older terms with one of its own (§5.4.2).
+  OLDER_TERM_COMMITTED,
+  /// Twenty entries or more are committed in one turn.
+  MANY_COMMITTED,
+  /// A joint configuration needs two majorities.
+  JOINT_CONFIGURATION,
+  /// The last node is upgraded, and the cluster begins to use newer formats.
+  FORMATS_RAISED,
+
+  /// No node runs.
+  ALL_DOWN,
+  POWER_FAILED,
+  PROCESS_KILLED,
+  /// A node crashes while it starts.
+  CRASHED_IN_START,
+  /// A node crashes in the middle of an operation of its disk.
+  CRASHED_IN_OPERATION,
+  /// A disk operation fails and ends a node.
+  DISK_FAILED,
+  NODE_PAUSED,
+  MACHINE_SUSPENDED,
+  /// A state machine loses its state.
+  MACHINE_LOST,
+  CUT_FULL,
+  CUT_ONE_WAY,
+  CUT_BRIDGE,
+  CUT_RING,
+  LEADER_FLAPPED,
+  CRASH_STORM,
+  CLOCK_JUMPED,
+  ALL_CLOCKS_JUMPED,
+  /// An entry is lost on all nodes.
+  ENTRY_LOST,
+  /// A new cluster was created from one node's data.
+  RECOVERED,
+
+  MESSAGE_LOST,
+  SNAPSHOT_INSTALLED,
+  SNAPSHOT_FALLBACK,
+  /// A node whose snapshots were all damaged gets a new one.
+  SNAPSHOT_REPLACED,
+  MEMBERS_CHANGED,
+  NODE_JOINED,
+  /// A joining node is removed because it does not catch up.
+  JOINER_DISMISSED,
+  NODE_MOVED,
+  /// A node has lost its term and vote, and takes part in votes again.
+  VOTE_LOST_AND_REGAINED,
+  ENTRY_REPAIRED,
+  WRITE_MISDIRECTED,
+  MISDIRECTED_REPAIRED,
+  DISK_FULL_AND_HEALED,
+  DISK_LOST,
+  DISK_HUNG,
+  DISK_HUNG_FOR_GOOD,
+  /// A leader transfers its leadership because its disk hangs.
+  HANGING_LEADER_LEFT,
+  OWN_SNAPSHOT_WITHOUT_ROOM,
+  SENT_SNAPSHOT_WITHOUT_ROOM,
+  SNAPSHOT_INSTALLED_ON_FULL_DISK,
+  /// A watch goes on at another node.
+  WATCH_MOVED,
+  /// A watch needs a revision that was compacted.
+  WATCH_COMPACTED,
+  LEASE_RENEWED,
+  /// A lease ends before its client renews it.
+  LEASE_ENDED,
+  LOCK_WON,
+  /// The key of a lock is gone, and its holder has not noticed that yet.
+  LOCK_TAKEN_AWAY,
+  /// A user sends requests after the loss of the permission.
+  USER_REVOKED,
+
+  /// A leader compacts the history because its memory is short.
+  MEMORY_COMPACTED,
+
+  /// A node passes a request on to the leader.
+  REQUEST_PASSED_ON,
+  /// A request waits for the budget of a node, or a stream is refused.
+  BUDGET_USED_UP,
+  /// A client never learns whether its write was applied.
+  OUTCOME_UNKNOWN,
+  /// A write is acknowledged although an earlier attempt had an unknown outcome.
+  DONE_AFTER_UNKNOWN_OUTCOME,
+  SESSION_EXPIRED;
+
+  /// The word for it in reports. Three words differ from the names, because release 0.1.0 printed
+  /// them.
+  public String word() {
+    return switch (this) {
+      case LEADER_STEPPED_DOWN -> "leader-unheard";
+      case PRE_CANDIDATE_YIELDS -> "canvasser-yields";
+      case DONE_AFTER_UNKNOWN_OUTCOME -> "done-after-doubt";
+      default -> name().toLowerCase(Locale.ROOT).replace('_', '-');
+    };
+  }
+}

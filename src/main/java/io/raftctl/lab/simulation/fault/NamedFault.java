@@ -1,0 +1,37 @@
+package io.raftctl.lab.simulation.fault;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// The faults that the user can choose.
+public enum NamedFault {
+  /// Links are cut, in one of the shapes of [Cut.Shape].
+  PARTITION,
+  /// The leader is isolated for a moment, several times.
+  FLAPPING_LEADER,
+  /// Disks are slow and hang.
+  SLOW_DISK,
+  /// Disks are full for a while, some of them when a snapshot is written or received.
+  FULL_DISK,
+  /// Nodes crash, many of them one after another.
+  CRASH_STORM,
+  /// Clocks of nodes jump ahead.
+  CLOCK_JUMP,
+  /// Members are added and removed, change roles, and move to new addresses.
+  MEMBERSHIP_CHURN,
+  /// A node loses its disk and comes back with an empty one.
+  LOST_DISK,
+  /// Data on a node's disk are damaged in a power loss.
+  BIT_ROT;
+
+  /// The word for it on the command line.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// The words for all faults on the command line.
+  public static String words() {
+    return Arrays.stream(values()).map(NamedFault::word).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,88 @@
+package io.raftctl.lab.simulation.fault;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/// A rule that a simulated cluster can run without. The constants are in the order of the lessons.
+public enum Rule {
+  PRE_VOTE(
+      "thesis §9.6",
+      "a node asks before it begins a term",
+      "a returning node deposes a healthy leader"),
+  STORED_VOTE("§5.2", "the vote is stored before it is sent", "two leaders in one term"),
+  TRUNCATE_AT_CONFLICT(
+      "§5.3",
+      "a follower deletes entries only at a conflict",
+      "a late message deletes committed entries"),
+  MAJORITY_COMMIT(
+      "§5.3",
+      "a leader commits only entries that a majority has",
+      "an isolated leader acknowledges a write, which is lost"),
+  LOG_MATCHING(
+      "§5.3",
+      "a follower checks the entry before the new ones",
+      "logs differ under the same index and term"),
+  UP_TO_DATE_VOTE(
+      "§5.4.1", "a node votes only for a log that is up to date", "a committed write is lost"),
+  OWN_TERM_COMMIT(
+      "§5.4.2",
+      "a leader counts copies only for entries of its own term",
+      "a committed write is lost (Figure 8)"),
+  READ_QUORUM("§8", "a read asks a majority", "a deposed leader answers with an old value"),
+  SESSIONS("§8", "a request has an id", "a retry is applied twice"),
+  INSTALL_SNAPSHOT(
+      "§7",
+      "a leader sends a snapshot in place of discarded entries",
+      "a follower never catches up"),
+  JOINT_CONSENSUS(
+      "§6",
+      "the old and the new voters both decide during a change",
+      "two majorities decide apart, and a write is lost");
+
+  private final String section;
+  private final String text;
+  private final String harm;
+
+  Rule(String section, String text, String harm) {
+    this.section = section;
+    this.text = text;
+    this.harm = harm;
+  }
+
+  /// The word for it on the command line.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// Its section in the paper, or in the thesis.
+  public String section() {
+    return section;
+  }
+
+  /// The rule as a sentence, without a capital and a full stop.
+  public String text() {
+    return text;
+  }
+
+  /// The harm that follows if the rule is missing.
+  public String harm() {
+    return harm;
+  }
+
+  public static List<String> words() {
+    return Arrays.stream(values()).map(Rule::word).toList();
+  }
+
+  /// @throws IllegalArgumentException if no rule has this word
+  public static Rule of(String word) {
+    return Arrays.stream(values())
+        .filter(rule -> rule.word().equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'%s' is not a rule; choose from %s"
+                        .formatted(word, String.join(", ", words()))));
+  }
+}

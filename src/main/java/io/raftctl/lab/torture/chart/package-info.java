@@ -1,0 +1,6 @@
+/// Records the latencies of a run over time. [io.raftctl.lab.torture.chart.ResponseTimeline], the
+/// history and the faults use the same [io.raftctl.lab.torture.chart.RunClock].
+@NullMarked
+package io.raftctl.lab.torture.chart;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,70 @@
+package io.raftctl.lab.torture.nemesis;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// The faults that a round can inject.
+public enum Fault {
+  /// Kills processes and starts them again.
+  KILL("process killed", "processes killed"),
+  /// Suspends processes for a while. Their connections stay open.
+  PAUSE("process paused", "processes paused"),
+  /// Blocks links for a while.
+  PARTITION("message dropped", "messages dropped"),
+  /// Makes disks slow, full or faulty, or flips bits in files.
+  DISK(
+      "sync slowed or failed, write refused or bit flipped",
+      "syncs slowed or failed, writes refused or bits flipped"),
+  /// Makes clocks jump, or run at a wrong speed.
+  CLOCK("wrong clock reading", "wrong clock readings"),
+  /// Restarts every node, one after the other.
+  RESTART("process restarted", "processes restarted"),
+  /// Replaces a node, dead or alive, by a new one.
+  MEMBERSHIP("member replaced", "members replaced");
+
+  private final String effect;
+  private final String effects;
+
+  Fault(String effect, String effects) {
+    this.effect = effect;
+    this.effects = effects;
+  }
+
+  /// The fault's name on the command line.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Describes a number of the fault's effects, such as "2 processes killed".
+  public String effects(long number) {
+    return number + " " + (number == 1 ? effect : effects);
+  }
+
+  /// All names, separated by commas.
+  public static String words() {
+    return Arrays.stream(values()).map(Fault::word).collect(Collectors.joining(","));
+  }
+
+  /// Reads a list as [#words] writes it.
+  ///
+  /// @throws IllegalArgumentException if a name is unknown
+  public static List<Fault> parse(String words) {
+    return Arrays.stream(words.split(",", -1)).map(Fault::of).distinct().toList();
+  }
+
+  /// Also accepts the former names `block` and `replace`.
+  private static Fault of(String word) {
+    if (word.equals("block") || word.equals("replace")) {
+      return word.equals("block") ? PARTITION : MEMBERSHIP;
+    }
+    return Arrays.stream(values())
+        .filter(fault -> fault.word().equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "unknown --nemesis '" + word + "'; choose from " + words().replace(",", ", ")));
+  }
+}

@@ -1,0 +1,173 @@
+package io.raftctl.lab.torture.nemesis;
+
+import io.raftctl.api.Members;
+import io.raftctl.api.Observation;
+import io.raftctl.client.AdminClient;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.lab.cluster.LocalCluster;
+import io.raftctl.lab.cluster.NodeProcess;
+import io.raftctl.lab.cluster.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+/// Injects faults into a local cluster, whose processes it can kill and start. The random source
+/// draws the nodes and the details.
+public final class ProcessNemesis implements Nemesis {
+  private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
+
+  private final LocalCluster cluster;
+  private final AdminClient client;
+  private final Random random;
+  private final TargetNodes targets;
+  private final Gate gate;
+  private final LinkNemesis links;
+  private final MachineNemesis machines;
+  private final DiskNemesis disks;
+  private final Duration recoveryMax;
+
+  /// @param prefix of the keys that it may write
+  public ProcessNemesis(
+      LocalCluster cluster, Endpoints endpoints, String prefix, Gate gate, Random random) {
+    this(cluster, endpoints, prefix, gate, random, RECOVERY_TIME_MAX);
+  }
+
+  /// @param recoveryMax the time in which a node must stop, serve again or become a voter
+  ProcessNemesis(
+      LocalCluster cluster,
+      Endpoints endpoints,
+      String prefix,
+      Gate gate,
+      Random random,
+      Duration recoveryMax) {
+    this.cluster = cluster;
+    this.recoveryMax = recoveryMax;
+    this.client = new AdminClient(endpoints, recoveryMax);
+    this.gate = gate;
+    this.random = random;
+    this.targets = new TargetNodes(cluster::ids, cluster::observe, random);
+    this.links =
+        new LinkNemesis(
+            new RepeatedLinks(cluster.links(), Repeater.USUAL),
+            cluster::ids,
+            targets,
+            gate,
+            random);
+    this.machines =
+        new MachineNemesis(
+            id -> node(id).machine(), endpoints, prefix + "filler", targets, gate, random);
+    this.disks = new DiskNemesis(cluster, targets, gate, random);
+  }
+
+  @Override
+  public Injection inject(Fault fault) throws ClusterException, InterruptedException {
+    return switch (fault) {
+      case KILL -> kill();
+      case PAUSE -> pause();
+      case PARTITION -> links.partition();
+      case DISK -> disk();
+      case CLOCK -> machines.clock();
+      case RESTART -> restart();
+      case MEMBERSHIP -> replace();
+    };
+  }
+
+  private NodeProcess node(String id) {
+    return cluster.node(id).orElseThrow();
+  }
+
+  private List<NodeProcess> nodes(List<String> ids) {
+    return ids.stream().map(this::node).toList();
+  }
+
+  /// Kills a minority, or sometimes all nodes, as in a power failure.
+  private Injection kill() throws ClusterException, InterruptedException {
+    List<String> those = random.nextInt(4) == 0 ? targets.shuffled() : targets.minority();
+    int killed = 0;
+    for (NodeProcess node : nodes(those)) {
+      killed += gate.count(() -> cluster.kill(node) ? 1 : 0);
+    }
+    targets.waitRandomTime();
+    for (NodeProcess node : nodes(those)) {
+      cluster.start(node);
+    }
+    return new Injection("killed " + TargetNodes.names(those), killed);
+  }
+
+  private Injection pause() throws ClusterException, InterruptedException {
+    List<String> those = targets.minority();
+    int paused = 0;
+    for (NodeProcess node : nodes(those)) {
+      paused += gate.count(() -> node.pause() ? 1 : 0);
+    }
+    targets.waitRandomTime();
+    for (NodeProcess node : nodes(those)) {
+      node.resume();
+    }
+    return new Injection("paused " + TargetNodes.names(those), paused);
+  }
+
+  /// Flips bits only if another node has a copy of the data.
+  private Injection disk() throws ClusterException, InterruptedException {
+    return switch (random.nextInt(cluster.ids().size() == 1 ? 3 : 4)) {
+      case 0 -> machines.slow();
+      case 1 -> machines.full();
+      case 2 -> disks.fail();
+      default -> disks.rot();
+    };
+  }
+
+  private Injection restart() throws ClusterException {
+    List<String> order = targets.shuffled();
+    int restarted = 0;
+    for (NodeProcess node : nodes(order)) {
+      restarted += gate.count(() -> cluster.stop(node, recoveryMax) ? 1 : 0);
+      cluster.start(node);
+      if (!serves(cluster.await(it -> serves(it, order), recoveryMax), order)) {
+        throw ClusterException.negative(
+            "%ds after the restart of node %s, there was no leader or not every node answered"
+                .formatted(recoveryMax.toSeconds(), node.id()),
+            "");
+      }
+    }
+    return new Injection("restarted " + TargetNodes.names(order), restarted);
+  }
+
+  private static boolean serves(Observation view, List<String> nodes) {
+    return view.leader().isPresent() && nodes.stream().allMatch(id -> view.node(id).isPresent());
+  }
+
+  /// Replaces a node by a new one, and waits until the new node is a voter. If the others have a
+  /// majority without the old node, it is killed first with a probability of one half.
+  private Injection replace() throws ClusterException, InterruptedException {
+    int size = cluster.nodes().size();
+    if (size == 1) {
+      return new Injection("did not replace the only node", 0);
+    }
+    NodeProcess gone = node(targets.minority().getFirst());
+    boolean dead = size > 2 && random.nextBoolean();
+    if (dead) {
+      gate.pass(() -> cluster.kill(gone));
+      targets.waitRandomTime();
+    }
+    String id = cluster.members().nextId();
+    gate.pass(() -> replace(gone, id));
+    if (!Polling.until(recoveryMax, () -> votes(id))) {
+      throw ClusterException.negative(
+          "node " + id + " did not become a voter within " + recoveryMax.toSeconds() + "s", "");
+    }
+    return new Injection("replaced " + (dead ? "dead " : "") + gone.id() + " by " + id, 1);
+  }
+
+  private void replace(NodeProcess gone, String id) throws ClusterException {
+    gone.expectEnd(); // A removed node ends by itself.
+    client.changeMembers(new Members.Change(List.of(), List.of(), List.of(gone.id())));
+    cluster.members().replace(gone, id);
+  }
+
+  private boolean votes(String id) throws ClusterException {
+    return client.members().members().stream()
+        .anyMatch(member -> member.id().equals(id) && member.votes());
+  }
+}

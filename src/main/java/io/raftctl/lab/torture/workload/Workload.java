@@ -1,0 +1,73 @@
+package io.raftctl.lab.torture.workload;
+
+import io.raftctl.lab.linearizability.model.Models;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/// The workloads of the clients whose history is checked.
+public enum Workload {
+  /// Registers with reads, writes and compare-and-set.
+  REGISTER("rw", 3, Models.REGISTER),
+
+  /// Lists to which clients append items by compare-and-set.
+  APPEND("list", 4, Models.APPEND),
+
+  /// Locks that clients take, hold and release.
+  LOCK("lock", 2, Models.LOCK),
+
+  /// Registers that are guarded by locks with leases and fencing tokens.
+  LEASE_LOCK("fenced", 2, Models.REGISTER),
+
+  /// Accounts under one key, between which clients move money.
+  BANK("bank", 1, Models.REGISTER),
+
+  /// Registers that clients watch while the history is compacted. The last one is quiet: it is
+  /// written only before and after the fault.
+  WATCH("watched", 3, Models.REGISTER);
+
+  private final String prefix;
+  private final int keys;
+  private final Models model;
+
+  Workload(String prefix, int keys, Models model) {
+    this.prefix = prefix;
+    this.keys = keys;
+    this.model = model;
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /// The number of objects in a round.
+  int keys() {
+    return keys;
+  }
+
+  /// The checker's model of these objects.
+  public Models model() {
+    return model;
+  }
+
+  /// The workload's name on the command line.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// All names, for messages.
+  public static String words() {
+    return Arrays.stream(values()).map(Workload::word).collect(Collectors.joining(", "));
+  }
+
+  /// @throws IllegalArgumentException if the name is unknown
+  public static Workload of(String word) {
+    return Arrays.stream(values())
+        .filter(it -> it.word().equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "unknown --workload '" + word + "'; choose from " + words()));
+  }
+}

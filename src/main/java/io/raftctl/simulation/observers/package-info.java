@@ -1,8 +1,0 @@
-/// The observers of a run, which record its coverage, its trace, its history and its events.
-///
-/// [io.raftctl.simulation.observers.RunObservers] has all of them; they do not affect the run. Of
-/// the simulation, the package imports only `coverage`.
-@NullMarked
-package io.raftctl.simulation.observers;
-
-import org.jspecify.annotations.NullMarked;

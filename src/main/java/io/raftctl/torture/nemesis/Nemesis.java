@@ -1,9 +1,0 @@
-package io.raftctl.torture.nemesis;
-
-import io.raftctl.client.ClusterException;
-
-/// Injects a fault and heals it. After that the cluster must recover by itself.
-@FunctionalInterface
-public interface Nemesis {
-  Injection inject(Fault fault) throws ClusterException, InterruptedException;
-}

@@ -1,0 +1,68 @@
+package io.raftctl.lab.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.security.TlsIdentity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterCertificatesTest {
+  @TempDir private Path folder;
+
+  @AfterEach
+  void usePlainText() {
+    TlsIdentity.useInProcess(null);
+  }
+
+  /// As with `bench start` at the prompt of a cluster with TLS.
+  @Test
+  void temporaryClustersGetTheCertificatesOfThePrompt() throws Exception {
+    ClusterCertificates own = new ClusterCertificates(folder.resolve("own"));
+    own.create();
+    own.useInProcess();
+    for (int run = 1; run <= 2; run++) {
+      ClusterDirectory directory = ClusterDirectory.of(folder.resolve("temporary"));
+      ClusterCertificates temporary = new ClusterCertificates(directory.path());
+      temporary.useInProcess();
+      assertThat(temporary.exist()).as("run " + run).isTrue();
+      directory.delete();
+    }
+  }
+
+  /// The authority's key may be kept elsewhere. Only new nodes need it.
+  @Test
+  void newNodeDoesNotStartWithoutTheKeyOfTheAuthority() throws Exception {
+    Path tls = folder.resolve("demo/tls");
+    start().close();
+    Files.delete(tls.resolve("ca.key"));
+    start().close();
+
+    Files.delete(tls.resolve("2.crt"));
+    assertThatExceptionOfType(ClusterException.class)
+        .isThrownBy(this::start)
+        .withMessage("cannot make a certificate for node 2: there is no file " + tls + "/ca.key")
+        .satisfies(e -> assertThat(e.problem().hint()).isEqualTo("restore the files in " + tls));
+    ClusterDescription failed = ClusterDirectory.of(folder.resolve("demo")).read().orElseThrow();
+    assertThat(failed.running()).as("node 1 ended").isFalse();
+  }
+
+  private LocalCluster start() throws ClusterException {
+    ClusterPlan plan =
+        new ClusterPlan(
+            "demo",
+            ClusterDirectory.of(folder.resolve("demo")),
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            false,
+            false);
+    ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
+    return LocalCluster.start(
+        plan, registry, ShellNode.readyThenWaiting(), ClusterCertificates.preparation(true));
+  }
+}

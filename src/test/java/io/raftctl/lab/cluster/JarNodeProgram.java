@@ -1,0 +1,54 @@
+package io.raftctl.lab.cluster;
+
+import io.raftctl.client.ClusterException;
+import io.raftctl.testing.Launcher;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+
+/// Runs the nodes of a local cluster from the jar that the build has made. Java is started without
+/// the launcher, but with the launcher's AOT cache for nodes.
+final class JarNodeProgram implements NodeProgram {
+  /// Starts a cluster of such nodes, with its data and its registry in `folder`.
+  static LocalCluster start(Path folder, int nodes) throws ClusterException {
+    return start(folder, nodes, new JarNodeProgram(), LocalCluster.Preparation.NONE);
+  }
+
+  /// The same for nodes with another command line, and after a preparation.
+  static LocalCluster start(
+      Path folder, int nodes, NodeProgram program, LocalCluster.Preparation preparation)
+      throws ClusterException {
+    ClusterPlan plan =
+        new ClusterPlan(
+            "demo",
+            ClusterDirectory.of(folder.resolve("demo")),
+            OptionalInt.of(nodes),
+            OptionalInt.empty(),
+            false,
+            false);
+    ClusterRegistry registry = new ClusterRegistry(folder.resolve("registry"));
+    return LocalCluster.start(plan, registry, program, preparation);
+  }
+
+  @Override
+  public List<String> command(
+      NodeDescription node,
+      String cluster,
+      List<String> peerOptions,
+      Path readyFile,
+      boolean endsWithParent) {
+    List<String> words =
+        new ArrayList<>(
+            JavaNodeProgram.small().command(node, cluster, peerOptions, readyFile, endsWithParent));
+    int program = words.indexOf("-cp");
+    words.subList(program, program + 3).clear();
+    words.addAll(
+        program,
+        List.of("-XX:AOTCache=" + Launcher.nodeCache(), "-jar", System.getProperty("raftctl.jar")));
+    if (!Launcher.LOCAL_NODES.isEmpty()) {
+      words.addAll(program, List.of(Launcher.LOCAL_NODES.split(" ")));
+    }
+    return words;
+  }
+}

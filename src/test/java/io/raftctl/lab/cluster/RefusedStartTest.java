@@ -1,0 +1,127 @@
+package io.raftctl.lab.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.raftctl.client.ClusterException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A start that is refused changes nothing.
+class RefusedStartTest {
+  @TempDir private Path folder;
+  private ClusterRegistry registry;
+  private ClusterDirectory directory;
+
+  @BeforeEach
+  void chooseDirectories() {
+    registry = new ClusterRegistry(folder.resolve("state"));
+    directory = ClusterDirectory.of(folder.resolve("demo"));
+  }
+
+  private ClusterPlan plan(String name, boolean ephemeral) {
+    return new ClusterPlan(
+        name, directory, OptionalInt.of(1), OptionalInt.empty(), ephemeral, false);
+  }
+
+  /// As with `--exec`.
+  private static LocalCluster.Preparation program(String command) {
+    return cluster -> ClusterDirectory.of(cluster.directory()).writeProgram(command, "lines");
+  }
+
+  private LocalCluster start(NodeProgram node, LocalCluster.Preparation preparation)
+      throws ClusterException {
+    return LocalCluster.start(plan("demo", false), registry, node, preparation);
+  }
+
+  private void assertRefused(ClusterPlan plan, LocalCluster.Preparation preparation) {
+    assertThatExceptionOfType(ClusterException.class)
+        .isThrownBy(
+            () -> LocalCluster.start(plan, registry, ShellNode.readyThenWaiting(), preparation))
+        .withMessageContaining("'no-such-program' cannot be run");
+  }
+
+  @Test
+  void temporaryDirectoryIsDeleted() throws Exception {
+    Files.createDirectory(directory.path());
+
+    assertRefused(plan("demo", true), program("no-such-program"));
+
+    assertThat(directory.path()).doesNotExist();
+    assertThat(registry.list()).isEmpty();
+  }
+
+  /// The directory may be a mount point.
+  @Test
+  void directoryOfTheUserStays() throws Exception {
+    Files.createDirectory(directory.path());
+
+    assertRefused(plan("demo", false), program("no-such-program"));
+
+    assertThat(directory.path()).isEmptyDirectory();
+    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+  }
+
+  @Test
+  void stoppedClusterStaysAsItWas() throws Exception {
+    start(ShellNode.readyThenWaiting(), program("cat")).close();
+    ClusterDescription before = directory.read().orElseThrow();
+
+    assertRefused(
+        plan("other", false),
+        cluster -> {
+          // As with `--tls`.
+          assertThat(cluster.directory().resolve("tls").toFile().mkdir()).isTrue();
+          program("no-such-program").prepare(cluster);
+        });
+
+    assertThat(directory.read()).contains(before);
+    assertThat(registry.list()).containsExactly(before);
+    assertThat(directory.choices()).isEqualTo(new ClusterDirectory.Choices("lines\ncat", false));
+    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+  }
+
+  /// The earlier start has failed before its node had data.
+  @Test
+  void restoredDataIsDeleted() throws Exception {
+    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    assertThat(directory.ids()).isEmpty();
+
+    assertRefused(
+        plan("demo", false),
+        cluster -> {
+          // As with `--restore`.
+          assertThat(directory.data("1").toFile().mkdir()).isTrue();
+          program("no-such-program").prepare(cluster);
+        });
+
+    assertThat(directory.ids()).isEmpty();
+  }
+
+  @Test
+  void earlierDataStay() throws Exception {
+    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    Path data = Files.createDirectory(directory.data("1"));
+
+    assertRefused(plan("demo", false), program("no-such-program"));
+
+    assertThat(data).isDirectory();
+  }
+
+  /// The trial of a program detects only that it is missing.
+  @Test
+  void programThatNoNodeCanUseIsNotRemembered() throws Exception {
+    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    ShellNode broken = new ShellNode("echo 'the program ended'; exit 6");
+
+    assertThatExceptionOfType(ClusterException.class)
+        .isThrownBy(() -> start(broken, program("exit 1")))
+        .withMessageEndingWith("the program ended");
+
+    assertThat(directory.programOptions()).isEmpty();
+  }
+}

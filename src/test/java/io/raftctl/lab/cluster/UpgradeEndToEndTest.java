@@ -1,0 +1,178 @@
+package io.raftctl.lab.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Observation;
+import io.raftctl.api.TokenList;
+import io.raftctl.client.AdminClient;
+import io.raftctl.client.ClientSession;
+import io.raftctl.client.ClusterClient;
+import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
+import io.raftctl.client.NodeClient;
+import io.raftctl.client.Outcome;
+import io.raftctl.client.store.Candidate;
+import io.raftctl.client.store.StoreClient;
+import io.raftctl.client.stream.StreamClient;
+import io.raftctl.security.CertificateAuthority;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.Tokens;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.Depth;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.ReleasedJar;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Nodes of an earlier release are upgraded one by one, while clients write. At the same time, each
+/// one takes the first step from plain text to TLS.
+@LongRun
+@Timeout(900)
+@EndToEnd
+class UpgradeEndToEndTest {
+  private static final Duration WAIT = Duration.ofSeconds(60);
+  private static final List<String> ALL = List.of("1", "2", "3");
+  private static final List<String> HOSTS = List.of(LocalCluster.HOST);
+  private static final String ALARM = "/v3/maintenance/alarm";
+  private static final Map<String, String> RAISE = Map.of("action", "ACTIVATE", "alarm", "NOSPACE");
+  private static final String TOKEN = Tokens.hash(Tokens.create());
+  private static final TokenList.Token READER = new TokenList.Token("", "", List.of("read"), "", 0);
+
+  @TempDir private Path folder;
+  private final Set<String> upgraded = new TreeSet<>();
+  private final CountedKey counted = new CountedKey("counted", Depth.count(50, 0));
+  private Path released;
+  private Path certificates;
+  private LocalCluster cluster;
+
+  private void start(ReleasedJar release) throws Exception {
+    released = release.jar();
+    certificates = folder.resolve("certs");
+    CertificateAuthority.create(certificates)
+        .issue("node", new CertifiedName(ALL, List.of(), HOSTS, Set.of()), Duration.ofDays(1));
+    cluster = JarNodeProgram.start(folder, 3, this::command, LocalCluster.Preparation.NONE);
+  }
+
+  private List<String> command(
+      NodeDescription node,
+      String name,
+      List<String> peerOptions,
+      Path readyFile,
+      boolean endsWithParent) {
+    List<String> words =
+        new ArrayList<>(
+            new JarNodeProgram().command(node, name, peerOptions, readyFile, endsWithParent));
+    if (upgraded.contains(node.id())) {
+      words.addAll(
+          List.of(
+              "--tls-mode=accept",
+              "--tls-ca=" + certificates.resolve("ca.crt"),
+              "--tls-cert=" + certificates.resolve("node.crt"),
+              "--tls-key=" + certificates.resolve("node.key")));
+    } else {
+      words.set(words.indexOf("-jar") + 1, released.toString());
+      words.removeIf(word -> word.startsWith("-XX:AOTCache="));
+    }
+    return words;
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    counted.halt();
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(ReleasedJar.class)
+  void clusterIsUpgradedNodeByNodeUnderWrites(ReleasedJar release) throws Exception {
+    start(release);
+    Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
+    ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
+    assertThat(client.submit("put old value")).isInstanceOf(Outcome.Done.class);
+    StoreClient store = new StoreClient(client);
+    Candidate holder =
+        release == ReleasedJar.RELEASE_0_1
+            ? null
+            : new Candidate("job", Bytes.EMPTY, Duration.ofMinutes(1), store);
+    try (StreamClient _ = counted.start(endpoints, WAIT)) {
+      awaitWrites();
+      for (NodeProcess node : cluster.nodes()) {
+        cluster.stop(node);
+        upgraded.add(node.id());
+        cluster.start(node);
+        awaitWrites();
+        if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
+          ClusterClient hasty =
+              new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
+          assertThatThrownBy(() -> new AdminClient(hasty).createToken(TOKEN, READER, null))
+              .as("a token while old nodes run")
+              .hasMessageContaining("earlier release");
+        }
+        if (release == ReleasedJar.RELEASE_0_2 && upgraded.size() == 1) {
+          // The nodes of 0.2.0 could not read the entry, and would admit everybody.
+          assertThatThrownBy(() -> post(node, "/v3/auth/role/add", Map.of("name", "app")))
+              .hasMessageContaining("not capable");
+        }
+        if (release == ReleasedJar.RELEASE_0_3 && upgraded.size() == 2) {
+          assertThatThrownBy(() -> post(node, ALARM, RAISE)).hasMessageContaining("not capable");
+        }
+      }
+      counted.stop();
+    }
+    Observation view = cluster.await(seen -> seen.converged(cluster.ids()), WAIT);
+    assertThat(view.converged(cluster.ids())).isTrue();
+    counted.requireAcknowledged(cluster.nodes(), client);
+    assertThat(client.read("get old").reply()).isEqualTo("value");
+    if (holder != null) {
+      try (holder) {
+        assertThat(holder.awaitVictory(WAIT)).as("the lock has its key and its lease").isTrue();
+      }
+    }
+
+    // The cluster writes the newest formats now.
+    assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
+    NodeProcess last = cluster.nodes().getLast();
+    Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
+    Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
+    assertThat(Files.readString(last.log())).contains("upgrade this node");
+  }
+
+  private boolean startsWithOldRelease(NodeProcess node) throws ClusterException {
+    cluster.stop(node);
+    upgraded.remove(node.id());
+    try {
+      cluster.start(node);
+      return true;
+    } catch (ClusterException refused) {
+      return false;
+    }
+  }
+
+  private void awaitWrites() {
+    long before = counted.acknowledged();
+    Await.until(
+        "writes are acknowledged", () -> counted.acknowledged() > before + Depth.count(100, 500));
+  }
+
+  private static JsonObject post(NodeProcess node, String path, Map<String, String> fields)
+      throws Exception {
+    return NodeClient.at(node.address(), WAIT).read(path, new JsonObject(fields), json -> json);
+  }
+}

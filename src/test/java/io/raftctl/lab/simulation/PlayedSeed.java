@@ -1,0 +1,14 @@
+package io.raftctl.lab.simulation;
+
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.script.Script;
+
+/// The script and the trace hash of a successful seed, for tests of scripts.
+public record PlayedSeed(long traceHash, Script script) {
+  public static PlayedSeed of(long seed, RunOptions choice) {
+    Simulation.RecordedRun played =
+        Simulation.runRecorded(seed, choice, RunObservers.none(), InjectedBug.NONE);
+    return new PlayedSeed(played.report().traceHash(), played.script());
+  }
+}

@@ -1,0 +1,40 @@
+package io.raftctl.lab.torture.nemesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The faults of remote nodes.
+class RemoteNemesisTest {
+  @Test
+  void allPossibleFaultsAreTheDefault() {
+    assertThat(RemoteNemesis.choose(null, false)).containsExactly(Fault.PARTITION);
+    assertThat(RemoteNemesis.choose(null, true))
+        .containsExactly(Fault.PARTITION, Fault.DISK, Fault.CLOCK);
+    assertThat(RemoteNemesis.choose("block", true)).containsExactly(Fault.PARTITION);
+    assertThat(RemoteNemesis.choose("clock,partition", true))
+        .containsExactly(Fault.CLOCK, Fault.PARTITION);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "pause", "restart", "membership", "partition,kill", "replace"})
+  void faultsOfProcessesAreRefused(String words) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RemoteNemesis.choose(words, true))
+        .withMessageContaining("it needs processes on this machine")
+        .withMessageEndingWith("choose from partition, disk, clock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"disk", "clock"})
+  void diskAndClockFaultsNeedOperatorPorts(String word) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RemoteNemesis.choose(word, false))
+        .withMessageStartingWith("--nemesis " + word + " is not possible with -e: ")
+        .withMessageContaining("--operators")
+        .withMessageEndingWith("choose from partition");
+  }
+}
