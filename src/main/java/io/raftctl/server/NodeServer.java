@@ -2,11 +2,11 @@ package io.raftctl.server;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeLog;
-import io.raftctl.events.NodeFeed;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.events.NodeFeed;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;

@@ -1,6 +1,6 @@
 package io.raftctl.server;
 
-import io.raftctl.events.NodeFeed;
+import io.raftctl.node.events.NodeFeed;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.transport.Transport;

@@ -3,9 +3,9 @@ package io.raftctl.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.events.Event;
-import io.raftctl.events.NodeFeed;
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.NodeFeed;
+import io.raftctl.node.events.Purpose;
 import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;

@@ -2,7 +2,7 @@ package io.raftctl.cli.command;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
-import io.raftctl.events.JsonLine;
+import io.raftctl.node.events.JsonLine;
 import java.util.Objects;
 import java.util.Set;
 

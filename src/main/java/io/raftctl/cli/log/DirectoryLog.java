@@ -1,8 +1,8 @@
 package io.raftctl.cli.log;
 
 import io.raftctl.client.LogEntry;
-import io.raftctl.events.EntryJson;
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.node.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.DataDirectory;

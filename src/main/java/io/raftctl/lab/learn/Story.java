@@ -1,9 +1,9 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.events.Event;
 import io.raftctl.lab.learn.Lesson.Question;
 import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.Rule;
+import io.raftctl.node.events.Event;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

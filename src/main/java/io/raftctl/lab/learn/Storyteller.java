@@ -1,13 +1,13 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.events.Event;
-import io.raftctl.events.RepetitionFilter;
 import io.raftctl.lab.learn.Lesson.Choice;
 import io.raftctl.lab.learn.Lesson.Question;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.RepetitionFilter;
 import java.io.LineNumberReader;
 import java.io.StringReader;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.raftctl.lab.page;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.events.Event;
-import io.raftctl.events.EventJson;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.EventJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

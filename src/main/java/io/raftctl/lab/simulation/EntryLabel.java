@@ -2,8 +2,8 @@ package io.raftctl.lab.simulation;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.events.EntryText;
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.node.events.EntryText;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;

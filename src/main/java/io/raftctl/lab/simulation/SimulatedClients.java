@@ -1,7 +1,6 @@
 package io.raftctl.lab.simulation;
 
 import io.raftctl.api.RequestId;
-import io.raftctl.events.Event.Conclusion;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.ShownStates;
 import io.raftctl.lab.simulation.invariants.Violation;
@@ -10,6 +9,7 @@ import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.StoreRequest;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.node.events.Event.Conclusion;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Raft;

@@ -6,7 +6,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.FaultLimits;
-import io.raftctl.events.EntryJson;
+import io.raftctl.node.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;

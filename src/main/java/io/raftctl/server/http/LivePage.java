@@ -1,6 +1,6 @@
 package io.raftctl.server.http;
 
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.live.EventRequest;
 import io.raftctl.server.live.LiveEvents;

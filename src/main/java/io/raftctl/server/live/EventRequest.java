@@ -1,6 +1,6 @@
 package io.raftctl.server.live;
 
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 
 /// The events that a reader wants.
 ///

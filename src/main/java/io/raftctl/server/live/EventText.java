@@ -3,7 +3,7 @@ package io.raftctl.server.live;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.events.JsonLine;
+import io.raftctl.node.events.JsonLine;
 import java.util.List;
 
 /// Events as Server-Sent Events.

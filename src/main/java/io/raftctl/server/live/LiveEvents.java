@@ -3,7 +3,7 @@ package io.raftctl.server.live;
 import com.grack.nanojson.JsonArray;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.RequestException;
 import java.io.IOException;

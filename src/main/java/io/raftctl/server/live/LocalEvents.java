@@ -1,12 +1,12 @@
 package io.raftctl.server.live;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.events.EntryStart;
-import io.raftctl.events.Event;
-import io.raftctl.events.EventJson;
-import io.raftctl.events.NodeFeed;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.node.events.EntryStart;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.EventJson;
+import io.raftctl.node.events.NodeFeed;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;

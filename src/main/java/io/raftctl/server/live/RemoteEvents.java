@@ -9,7 +9,7 @@ import io.raftctl.api.Json;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.SingleRequest;
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonParserException;
-import io.raftctl.events.Event;
+import io.raftctl.node.events.Event;
 import org.junit.jupiter.api.Test;
 
 class ClusterPageTest {

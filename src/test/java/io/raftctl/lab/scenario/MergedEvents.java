@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.events.Event;
-import io.raftctl.events.EventJson;
-import io.raftctl.events.EventParser;
-import io.raftctl.events.RepetitionFilter;
 import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.EventJson;
+import io.raftctl.node.events.EventParser;
+import io.raftctl.node.events.RepetitionFilter;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;

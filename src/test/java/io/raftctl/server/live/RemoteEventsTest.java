@@ -9,7 +9,7 @@ import io.raftctl.api.Address;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
-import io.raftctl.events.Purpose;
+import io.raftctl.node.events.Purpose;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;

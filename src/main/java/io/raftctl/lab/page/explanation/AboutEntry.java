@@ -2,7 +2,7 @@ package io.raftctl.lab.page.explanation;
 
 import static io.raftctl.lab.page.explanation.Texts.say;
 
-import io.raftctl.events.NodeState;
+import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.page.explanation;
 
-import io.raftctl.events.NodeState;
+import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.EntryId;
 import java.util.ArrayList;
 import java.util.List;

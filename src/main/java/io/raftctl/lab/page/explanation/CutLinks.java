@@ -2,7 +2,7 @@ package io.raftctl.lab.page.explanation;
 
 import static java.util.stream.Collectors.joining;
 
-import io.raftctl.events.NodeState;
+import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.raftctl.lab.page.explanation;
 
 import static io.raftctl.lab.page.explanation.Texts.say;
 
-import io.raftctl.events.Event;
-import io.raftctl.events.Event.Conclusion;
-import io.raftctl.events.MessageSummary;
-import io.raftctl.events.MessageSummary.Range;
-import io.raftctl.events.MessageSummary.Rejection;
-import io.raftctl.events.MessageSummary.Vote;
-import io.raftctl.events.NodeState;
-import io.raftctl.events.VoteRefusal;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.Event.Conclusion;
+import io.raftctl.node.events.MessageSummary;
+import io.raftctl.node.events.MessageSummary.Range;
+import io.raftctl.node.events.MessageSummary.Rejection;
+import io.raftctl.node.events.MessageSummary.Vote;
+import io.raftctl.node.events.NodeState;
+import io.raftctl.node.events.VoteRefusal;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.page.explanation;
 
-import io.raftctl.events.Event;
-import io.raftctl.events.NodeState;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.NodeState;
 import io.raftctl.raft.NodeId;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.page.explanation;
 
-import io.raftctl.events.MessageSummary.Range;
+import io.raftctl.node.events.MessageSummary.Range;
 import org.jspecify.annotations.Nullable;
 
 /// A sentence, or several that belong together.

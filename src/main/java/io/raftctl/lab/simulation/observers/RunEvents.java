@@ -1,12 +1,12 @@
 package io.raftctl.lab.simulation.observers;
 
-import io.raftctl.events.EntryText;
-import io.raftctl.events.Event;
-import io.raftctl.events.Event.Conclusion;
-import io.raftctl.events.EventChoice;
-import io.raftctl.events.NodeEvents;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.events.EntryText;
+import io.raftctl.node.events.Event;
+import io.raftctl.node.events.Event.Conclusion;
+import io.raftctl.node.events.EventChoice;
+import io.raftctl.node.events.NodeEvents;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.store.ReadableText;

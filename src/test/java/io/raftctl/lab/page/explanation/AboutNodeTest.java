@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
-import io.raftctl.events.EventParser;
+import io.raftctl.node.events.EventParser;
 import io.raftctl.raft.NodeId;
 import org.junit.jupiter.api.Test;
 

@@ -3,11 +3,11 @@ package io.raftctl.lab.page.explanation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.scenario.StoryText;
-import io.raftctl.events.EventJson;
-import io.raftctl.events.EventParser;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Story;
+import io.raftctl.node.events.EventJson;
+import io.raftctl.node.events.EventParser;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
