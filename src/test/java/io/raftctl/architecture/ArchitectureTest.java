@@ -57,7 +57,7 @@ class ArchitectureTest {
         .extracting(JavaClass::getName)
         .containsExactly("io.raftctl.lab.simulation.MissingRule$RulesOfNode");
     assertThat(rules.getFields()).allMatch(it -> it.getModifiers().contains(JavaModifier.FINAL));
-    assertThat(Layers.allowed("server")).contains("node").doesNotContain("simulation");
+    assertThat(Layers.allowed("server")).contains("node").doesNotContain("lab.simulation");
   }
 
   /// Each rule must name the samples that break it, and no others.
@@ -81,7 +81,12 @@ class ArchitectureTest {
             Rules::importsRunOneWay,
             "raft.ImportsNode",
             "storage.ImportsStateMachine",
+            "node.ImportsLab",
             "nowhere.InNoLayer"),
+        rule(
+            "the store imports nothing of the laboratory",
+            Rules::theStoreImportsNothingOfTheLaboratory,
+            "node.ImportsLab"),
         rule(
             "wire types stay at the edge",
             Rules::wireTypesStayAtTheEdge,

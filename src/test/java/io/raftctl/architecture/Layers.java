@@ -15,39 +15,44 @@ final class Layers {
   private static final Map<String, List<String>> DIRECT = new TreeMap<>();
 
   static {
+    // The store.
+    DIRECT.put("proto", List.of());
     DIRECT.put("security", List.of());
     DIRECT.put("api", List.of("security"));
     DIRECT.put("process", List.of());
     DIRECT.put("raft", List.of());
     DIRECT.put("storage", List.of("raft"));
     DIRECT.put("transport", List.of("raft", "api"));
-    DIRECT.put("transport.grpc", List.of("transport", "proto", "security"));
+    DIRECT.put("transport.grpc", List.of("transport", "proto"));
     DIRECT.put("statemachine", List.of());
     DIRECT.put("statemachine.session", List.of("statemachine", "api"));
-    DIRECT.put("store", List.of("statemachine"));
     DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
-    DIRECT.put(
-        "node", List.of("storage", "transport", "statemachine", "statemachine.session", "store"));
+    DIRECT.put("store", List.of("statemachine"));
+    DIRECT.put("node", List.of("storage", "transport", "statemachine.session", "store"));
+    DIRECT.put("node.events", List.of("node"));
     DIRECT.put("service", List.of("node", "statemachine.exec"));
-    DIRECT.put(
-        "server",
-        List.of("service", "transport.grpc", "statemachine.exec", "events", "page", "proto"));
-    DIRECT.put("events", List.of("node"));
-    DIRECT.put("linearizability", List.of());
-    DIRECT.put("page", List.of("events", "linearizability"));
-    DIRECT.put("simulation", List.of("events", "linearizability", "service", "client.store"));
-    DIRECT.put("proto", List.of());
+    DIRECT.put("server", List.of("service", "transport.grpc", "node.events"));
     DIRECT.put("client", List.of("proto", "api"));
     DIRECT.put("client.store", List.of("client", "store"));
-    DIRECT.put("cluster", List.of("client", "process"));
-    DIRECT.put("benchmark", List.of("cluster"));
-    DIRECT.put("script", List.of("cluster", "store"));
-    DIRECT.put("repl", List.of("script"));
-    DIRECT.put("scenario", List.of("script", "simulation"));
-    DIRECT.put("learn", List.of("scenario"));
-    DIRECT.put("torture", List.of("cluster", "client.store", "linearizability"));
+
+    // The laboratory.
+    DIRECT.put("lab", List.of());
+    DIRECT.put("lab.linearizability", List.of());
+    DIRECT.put("lab.page", List.of("node.events", "lab.linearizability"));
+    DIRECT.put(
+        "lab.simulation", List.of("node.events", "lab.linearizability", "service", "client.store"));
+    DIRECT.put("lab.cluster", List.of("client", "process"));
+    DIRECT.put("lab.benchmark", List.of("lab.cluster"));
+    DIRECT.put("lab.script", List.of("lab.cluster", "store"));
+    DIRECT.put("lab.repl", List.of("lab.script"));
+    DIRECT.put("lab.scenario", List.of("lab.script", "lab.simulation"));
+    DIRECT.put("lab.learn", List.of("lab.scenario"));
+    DIRECT.put("lab.torture", List.of("lab.cluster", "client.store", "lab.linearizability"));
+
     // Only the main class, which is outside of all layers, imports the command line.
-    DIRECT.put("cli", List.of("server", "repl", "learn", "benchmark", "torture", "page"));
+    DIRECT.put(
+        "cli",
+        List.of("server", "lab.repl", "lab.learn", "lab.benchmark", "lab.torture", "lab.page"));
   }
 
   private Layers() {}

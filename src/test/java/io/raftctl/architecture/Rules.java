@@ -117,6 +117,16 @@ final class Rules {
     return SimpleConditionEvent.violated(where, message);
   }
 
+  /// It holds whatever [Layers] allows.
+  ArchRule theStoreImportsNothingOfTheLaboratory() {
+    return noClasses()
+        .that(resideInAPackage(root + ".."))
+        .and(not(resideInAnyPackage(root + ".lab..", root + ".cli..")))
+        .should()
+        .dependOnClassesThat(resideInAPackage(root + ".lab.."))
+        .because("an audit of the store must not need the laboratory");
+  }
+
   ArchRule wireTypesStayAtTheEdge() {
     return noClasses()
         .that(resideInAPackage(root + ".."))
@@ -127,7 +137,7 @@ final class Rules {
                     root + ".transport.grpc..",
                     root + ".server..",
                     root + ".client..",
-                    root + ".benchmark..",
+                    root + ".lab.benchmark..",
                     root + ".proto..")))
         .should()
         .dependOnClassesThat(
@@ -141,7 +151,7 @@ final class Rules {
   }
 
   ArchRule jlineStaysInTheRepl() {
-    return onlyIn("org.jline..", ".repl..");
+    return onlyIn("org.jline..", ".lab.repl..");
   }
 
   private ArchRule onlyIn(String library, String home) {
@@ -188,13 +198,13 @@ final class Rules {
                 root + ".storage..",
                 root + ".statemachine..",
                 root + ".store..",
-                root + ".events..",
+                root + ".node.events..",
                 root + ".service",
                 root + ".service.store",
                 root + ".service.budget",
                 root + ".client.logic",
                 root + ".client.store.logic",
-                root + ".simulation.."))
+                root + ".lab.simulation.."))
         .and(not(resideInAPackage(root + ".statemachine.exec..")))
         .and(not(DescribedPredicate.describe("wait for threads", this::isNotSimulated)))
         .should(useSomethingUnrepeatable())
