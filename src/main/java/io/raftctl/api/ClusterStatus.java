@@ -2,6 +2,7 @@ package io.raftctl.api;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,7 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
     TreeSet<String> silent = new TreeSet<>(ids());
     for (NodeReport report : reports()) {
       silent.remove(report.id());
-      if (report.role() == Role.LEARNER) {
+      if (report.role() == NodeRole.LEARNER) {
         voters.remove(report.id());
       }
     }

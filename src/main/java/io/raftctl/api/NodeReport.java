@@ -2,6 +2,7 @@ package io.raftctl.api;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param blockedLinks the single directions that are cut at this node, each as `FROM>TO`
 public record NodeReport(
     String id,
-    Role role,
+    NodeRole role,
     long term,
     @Nullable String leader,
     long commitIndex,
@@ -103,7 +104,7 @@ public record NodeReport(
   /// A report without details, such as that of a simulated node.
   public NodeReport(
       String id,
-      Role role,
+      NodeRole role,
       long term,
       @Nullable String leader,
       long commitIndex,
@@ -134,7 +135,7 @@ public record NodeReport(
   public static NodeReport of(JsonObject json) {
     return new NodeReport(
         json.getString("id", "?"),
-        Role.of(json.getString("role", "")),
+        NodeRole.of(json.getString("role", "")),
         json.getLong("term"),
         json.getString("leader"),
         json.getLong("commitIndex"),
@@ -243,13 +244,13 @@ public record NodeReport(
   }
 
   public boolean leads() {
-    return role == Role.LEADER;
+    return role == NodeRole.LEADER;
   }
 
   /// Whether this node is in the leader's term and has no other leader. A follower that knows no
   /// leader yet counts, too: it may just have voted for this one.
   boolean follows(Observation.Leader candidate) {
-    boolean undecided = leader == null && role == Role.FOLLOWER;
+    boolean undecided = leader == null && role == NodeRole.FOLLOWER;
     return term == candidate.term() && (undecided || candidate.id().equals(leader));
   }
 

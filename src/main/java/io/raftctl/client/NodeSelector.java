@@ -4,7 +4,7 @@ import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Role;
+import io.raftctl.raft.role.NodeRole;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +37,7 @@ public interface NodeSelector {
       @Override
       public Optional<String> followerId() {
         return status.reports().stream()
-            .filter(node -> node.role() == Role.FOLLOWER && !node.blocked())
+            .filter(node -> node.role() == NodeRole.FOLLOWER && !node.blocked())
             .map(NodeReport::id)
             .findFirst();
       }

@@ -1,10 +1,10 @@
 package io.raftctl.node;
 
-import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.repair.Damage;
+import io.raftctl.raft.role.NodeRole;
 import java.util.Collections;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///   not use the newest formats; only a leader knows them
 public record NodeStatus(
     NodeId id,
-    Role role,
+    NodeRole role,
     long term,
     @Nullable NodeId leader,
     long commitIndex,
@@ -50,7 +50,7 @@ public record NodeStatus(
   public static NodeStatus starting(NodeId id) {
     return new NodeStatus(
         id,
-        Role.FOLLOWER,
+        NodeRole.FOLLOWER,
         0,
         null,
         0,
@@ -74,7 +74,7 @@ public record NodeStatus(
     Raft raft = loop.raft();
     return new NodeStatus(
         raft.id(),
-        Role.of(raft.role()),
+        raft.role(),
         raft.term(),
         raft.leader(),
         raft.commitIndex(),
@@ -103,7 +103,7 @@ public record NodeStatus(
   }
 
   public boolean leads() {
-    return role == Role.LEADER;
+    return role == NodeRole.LEADER;
   }
 
   /// The nodes whose removal is committed. They can never be members again.

@@ -1,8 +1,8 @@
 package io.raftctl.node;
 
-import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.repair.Damage;
+import io.raftctl.raft.role.NodeRole;
 import java.util.Objects;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ final class StatusNotices {
     if (now.leader() != null && (!sameLeader || before.term() != now.term())) {
       counters.leaderChanges.increment();
     }
-    if (now.role() == Role.CANDIDATE) {
+    if (now.role() == NodeRole.CANDIDATE) {
       counters.elections.increment();
     }
     if (now.role().campaigns() && before.role().campaigns()) {

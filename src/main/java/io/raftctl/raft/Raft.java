@@ -6,6 +6,7 @@ import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.progress.Progress;
 import io.raftctl.raft.progress.QueuedBytes;
 import io.raftctl.raft.repair.Damage;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -368,11 +369,14 @@ public final class Raft {
     return state.reportedTerms == null ? null : election.awaited(state.reportedTerms);
   }
 
-  /// `leader`, `candidate`, `pre-candidate`, `follower` or `learner`.
-  public String role() {
-    boolean learns =
-        state.role instanceof Role.Follower && state.members().learners().contains(state.id());
-    return learns ? "learner" : state.role.name();
+  public NodeRole role() {
+    return switch (state.role) {
+      case Role.Leader _ -> NodeRole.LEADER;
+      case Role.Candidate _ -> NodeRole.CANDIDATE;
+      case Role.PreCandidate _ -> NodeRole.PRE_CANDIDATE;
+      case Role.Follower _ ->
+          state.members().learners().contains(state.id()) ? NodeRole.LEARNER : NodeRole.FOLLOWER;
+    };
   }
 
   public boolean leads() {

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// The role of a node in its term (§5.1), with the state that only this role has. Each change of
 /// role creates a new object, so no state of an old role remains.
 sealed interface Role {
-  /// The name that users see.
-  String name();
 
   /// The nodes that vote for this one, or that have elected it.
   default Set<NodeId> votes() {
@@ -52,11 +50,6 @@ sealed interface Role {
       this.leader = leader;
       this.ticksLeft = ticksLeft;
     }
-
-    @Override
-    public String name() {
-      return "follower";
-    }
   }
 
   /// Asks whether it would get the votes of a majority, before it begins a term (thesis §9.6).
@@ -71,11 +64,6 @@ sealed interface Role {
     @Override
     public Set<NodeId> votes() {
       return granted;
-    }
-
-    @Override
-    public String name() {
-      return "pre-candidate";
     }
   }
 
@@ -95,11 +83,6 @@ sealed interface Role {
     @Override
     public Set<NodeId> votes() {
       return granted;
-    }
-
-    @Override
-    public String name() {
-      return "candidate";
     }
   }
 
@@ -200,11 +183,6 @@ sealed interface Role {
 
     private Progress progress(NodeId peer) {
       return Objects.requireNonNull(peers.get(peer), peer::value);
-    }
-
-    @Override
-    public String name() {
-      return "leader";
     }
   }
 

@@ -4,6 +4,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.space.HeapMemory;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -17,7 +18,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.function.BiConsumer;
@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// The first request registers them and loads the library.
 final class NodeMetrics {
   static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
-
-  private static final List<String> ROLES =
-      List.of("leader", "candidate", "pre-candidate", "follower", "learner");
 
   /// The state of this process, which only Linux has as a file.
   private static final Path PROCESS = Path.of("/proc/self/status");
@@ -92,8 +89,10 @@ final class NodeMetrics {
         "1 for the role of the node, 0 for the others",
         "role",
         sample -> {
-          String role = status().role().text();
-          ROLES.forEach(name -> sample.call(name.equals(role) ? 1 : 0, name));
+          NodeRole own = status().role();
+          for (NodeRole role : NodeRole.values()) {
+            sample.call(role == own ? 1 : 0, role.text());
+          }
         });
     table.gauge(
         "raftctl_has_leader",

@@ -18,9 +18,10 @@ final class Layers {
     // The store.
     DIRECT.put("proto", List.of());
     DIRECT.put("security", List.of());
-    DIRECT.put("api", List.of("security"));
+    DIRECT.put("raft.role", List.of());
+    DIRECT.put("api", List.of("security", "raft.role"));
     DIRECT.put("process", List.of());
-    DIRECT.put("raft", List.of());
+    DIRECT.put("raft", List.of("raft.role"));
     DIRECT.put("storage", List.of("raft"));
     DIRECT.put("transport", List.of("raft", "api"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));

@@ -11,6 +11,7 @@ import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.log.DamagedEntry;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import java.util.zip.CRC32C;
@@ -36,7 +37,7 @@ class DamagedLeaderTest {
     assertThat(node.loop.raft().repaired()).isEqualTo(1);
     assertThat(feed.open(Purpose.VIEW).next().getLast())
         .satisfies(event -> assertThat(event.what()).isEqualTo(new Event.Damaged()))
-        .satisfies(event -> assertThat(event.now().role()).isEqualTo("follower"));
+        .satisfies(event -> assertThat(event.now().role()).isEqualTo(NodeRole.FOLLOWER));
   }
 
   private static DamagedEntry damaged(Entry entry) {

@@ -13,6 +13,7 @@ import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.log.DamagedEntry;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,7 +73,7 @@ class ObstacleTest {
             new DamagedEntry(entry.id(), entry.kind(), entry.data().length, 0), false));
     node.turn();
     feed.turned();
-    assertThat(state().role()).isEqualTo("follower");
+    assertThat(state().role()).isEqualTo(NodeRole.FOLLOWER);
     assertThat(state().obstacle()).isEqualTo(Obstacle.DAMAGE);
     assertThat(state().timeout().dueMicros()).isZero();
   }

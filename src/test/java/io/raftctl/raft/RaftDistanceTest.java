@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
 import java.util.ArrayDeque;
@@ -102,7 +103,7 @@ class RaftDistanceTest {
     assertThat(cluster.raft(2).members().voters()).containsExactly(id(1), id(2));
     measure(cluster, 0);
     cluster.tick(2, Shorthand.ELECTION_TICKS - 1);
-    assertThat(cluster.raft(2).role()).isEqualTo("follower");
+    assertThat(cluster.raft(2).role()).isEqualTo(NodeRole.FOLLOWER);
   }
 
   /// A long round trip may have been measured at a busy moment.
@@ -112,7 +113,7 @@ class RaftDistanceTest {
     measure(cluster, 14);
     measure(cluster, 0);
     cluster.tick(2, 2 * Shorthand.ELECTION_TICKS);
-    assertThat(cluster.raft(2).role()).isEqualTo("pre-candidate");
+    assertThat(cluster.raft(2).role()).isEqualTo(NodeRole.PRE_CANDIDATE);
   }
 
   /// Four of five nodes are near each other, and are a majority without the fifth.
@@ -123,7 +124,7 @@ class RaftDistanceTest {
     roundTrips.put(id(5), 14_000L);
     cluster.node(2).step(new Input.RoundTrips(roundTrips));
     cluster.tick(2, 2 * Shorthand.ELECTION_TICKS);
-    assertThat(cluster.raft(2).role()).isEqualTo("pre-candidate");
+    assertThat(cluster.raft(2).role()).isEqualTo(NodeRole.PRE_CANDIDATE);
   }
 
   @Test

@@ -25,6 +25,7 @@ import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -43,7 +44,7 @@ class RaftHazardTest {
       cluster.timeout(1);
       cluster.timeout(1);
       cluster.deliver(vote(2, 1, 1, true));
-      assertThat(cluster.raft(1).role()).isEqualTo("candidate");
+      assertThat(cluster.raft(1).role()).isEqualTo(NodeRole.CANDIDATE);
     }
 
     @Test
@@ -53,7 +54,7 @@ class RaftHazardTest {
       candidate.receive(vote(2, 1, 1, true));
       candidate.receive(vote(2, 1, 1, true));
       candidate.receive(vote(3, 1, 1, false));
-      assertThat(candidate.raft().role()).isEqualTo("candidate");
+      assertThat(candidate.raft().role()).isEqualTo(NodeRole.CANDIDATE);
       candidate.receive(vote(4, 1, 1, true));
       assertThat(candidate.raft().leads()).isTrue();
     }

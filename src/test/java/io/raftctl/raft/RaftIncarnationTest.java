@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.Message.AppendAccepted;
 import io.raftctl.raft.kit.CoreCluster;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.testing.LongRun;
 import java.util.List;
 import java.util.Random;
@@ -275,7 +276,7 @@ class RaftIncarnationTest {
       cluster.deliver(new Message.AppendEntries(id(1), id(2), 1, EntryId.NONE, whole, 0));
       assertThat(cluster.node(2).log()).isEqualTo(cluster.node(1).log());
       cluster.tick(2, 5 * ELECTION_TICKS);
-      assertThat(cluster.raft(2).role()).as("does not even campaign").isEqualTo("follower");
+      assertThat(cluster.raft(2).role()).as("does not even campaign").isEqualTo(NodeRole.FOLLOWER);
     }
 
     @Test

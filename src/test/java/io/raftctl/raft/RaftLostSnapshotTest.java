@@ -19,6 +19,7 @@ import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.repair.Damage.Prospect;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Nested;
@@ -87,7 +88,7 @@ final class RaftLostSnapshotTest {
       CoreNode node = lost();
       node.receive(Shorthand.heartbeat(2, 1, 1, 1, 0));
       node.receive(new Message.TimeoutNow(id(2), id(1), 1));
-      assertThat(node.raft().role()).isEqualTo("follower");
+      assertThat(node.raft().role()).isEqualTo(NodeRole.FOLLOWER);
     }
 
     @Test

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.Message.AppendAccepted;
 import io.raftctl.raft.Message.AppendEntries;
 import io.raftctl.raft.kit.CoreCluster;
+import io.raftctl.raft.role.NodeRole;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -60,7 +61,7 @@ class RaftMembershipTest {
     void learnerNeverCampaignsButAnswersVoteRequests() {
       learn("4");
       cluster.tick(4, 5 * ELECTION_TICKS);
-      assertThat(cluster.raft(4).role()).isEqualTo("learner");
+      assertThat(cluster.raft(4).role()).isEqualTo(NodeRole.LEARNER);
       // It may have been promoted by an entry that it has not seen yet.
       cluster.deliver(requestVote(2, 4, 2, cluster.raft(1).last()));
       assertThat(cluster.raft(4).vote()).isEqualTo(id(2));

@@ -23,6 +23,7 @@ import io.raftctl.raft.Message.RequestVote;
 import io.raftctl.raft.Message.VoteReply;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Nested;
@@ -44,7 +45,7 @@ class RaftPaperTest {
 
     @Test
     void everyNodeStartsAsAFollowerWithoutALeader() {
-      assertThat(cluster.raft(1).role()).isEqualTo("follower");
+      assertThat(cluster.raft(1).role()).isEqualTo(NodeRole.FOLLOWER);
       assertThat(cluster.raft(1).leader()).isNull();
       assertThat(cluster.raft(1).term()).isZero();
     }
@@ -53,7 +54,7 @@ class RaftPaperTest {
     void newerTermMakesALeaderAFollower() {
       cluster.campaign(1);
       cluster.deliver(vote(2, 1, 7, false));
-      assertThat(cluster.raft(1).role()).isEqualTo("follower");
+      assertThat(cluster.raft(1).role()).isEqualTo(NodeRole.FOLLOWER);
       assertThat(cluster.raft(1).term()).isEqualTo(7);
       assertThat(cluster.raft(1).vote()).isNull();
     }
@@ -79,7 +80,7 @@ class RaftPaperTest {
     @Test
     void followerWithoutALeaderRequestsTheVotesOfAllOthers() {
       cluster.timeout(1);
-      assertThat(cluster.raft(1).role()).isEqualTo("candidate");
+      assertThat(cluster.raft(1).role()).isEqualTo(NodeRole.CANDIDATE);
       assertThat(cluster.raft(1).vote()).isEqualTo(id(1));
       assertThat(cluster.wire())
           .containsExactly(requestVote(1, 2, 1, EntryId.NONE), requestVote(1, 3, 1, EntryId.NONE));
@@ -103,7 +104,7 @@ class RaftPaperTest {
         cluster.deliverAll();
         cluster.tick(2, ELECTION_TICKS - 1);
       }
-      assertThat(cluster.raft(2).role()).isEqualTo("follower");
+      assertThat(cluster.raft(2).role()).isEqualTo(NodeRole.FOLLOWER);
     }
 
     @Test

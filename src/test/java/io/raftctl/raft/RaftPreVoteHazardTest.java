@@ -7,6 +7,7 @@ import static io.raftctl.raft.kit.Shorthand.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.raft.kit.CoreNode;
+import io.raftctl.raft.role.NodeRole;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class RaftPreVoteHazardTest {
   @Test
   void requestingPreVotesKeepsTheVote() {
     node.timeout();
-    assertThat(node.raft().role()).isEqualTo("pre-candidate");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.PRE_CANDIDATE);
     node.receive(heartbeat(2, 1, 2, 1, 0));
     refusesARivalOfTheSameTerm();
     node.crash();
@@ -55,11 +56,11 @@ class RaftPreVoteHazardTest {
   void repeatedPreVoteIsNoVote() {
     node.timeout();
     node.receive(preVote(2, 2, 2));
-    assertThat(node.raft().role()).isEqualTo("candidate");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.CANDIDATE);
     node.receive(preVote(2, 2, 2));
     node.receive(preVote(3, 2, 2));
     node.receive(preVote(3, 3, 3));
-    assertThat(node.raft().role()).isEqualTo("candidate");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.CANDIDATE);
   }
 
   @Test
@@ -67,9 +68,9 @@ class RaftPreVoteHazardTest {
     node.timeout();
     node.receive(vote(3, 1, 5, false));
     node.timeout();
-    assertThat(node.raft().role()).isEqualTo("pre-candidate");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.PRE_CANDIDATE);
     node.receive(preVote(2, 2, 2));
-    assertThat(node.raft().role()).isEqualTo("pre-candidate");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.PRE_CANDIDATE);
     assertThat(node.raft().term()).isEqualTo(5);
     node.receive(preVote(2, 5, 5));
     assertThat(node.raft().term()).isEqualTo(6);

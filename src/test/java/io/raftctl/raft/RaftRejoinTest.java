@@ -21,6 +21,7 @@ import io.raftctl.raft.Message.TermReply;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.raft.role.NodeRole;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -63,10 +64,10 @@ class RaftRejoinTest {
   @Test
   void nodeNeverCampaigns() {
     node.tick(10 * ELECTION_TICKS);
-    assertThat(node.raft().role()).isEqualTo("follower");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.FOLLOWER);
     node.receive(heartbeat(2, 1, 3, 1, 0));
     node.receive(new Message.TimeoutNow(id(2), id(1), 3));
-    assertThat(node.raft().role()).isEqualTo("follower");
+    assertThat(node.raft().role()).isEqualTo(NodeRole.FOLLOWER);
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
 import io.raftctl.raft.repair.Damage.Prospect;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -208,7 +209,7 @@ class RaftRepairTest {
       CoreNode node = damaged("1 1:a", 2);
       node.receive(Shorthand.heartbeat(2, 1, 1, 1, 0));
       node.receive(new Message.TimeoutNow(id(2), id(1), 1));
-      assertThat(node.raft().role()).isEqualTo("follower");
+      assertThat(node.raft().role()).isEqualTo(NodeRole.FOLLOWER);
     }
 
     @Test

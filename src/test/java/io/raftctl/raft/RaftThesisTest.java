@@ -18,6 +18,7 @@ import io.raftctl.raft.Message.VoteReply;
 import io.raftctl.raft.kit.CoreCluster;
 import io.raftctl.raft.kit.CoreNode;
 import io.raftctl.raft.kit.Shorthand;
+import io.raftctl.raft.role.NodeRole;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -187,7 +188,7 @@ class RaftThesisTest {
     @Test
     void orderToCampaignCountsOnlyFromTheCurrentLeader() {
       cluster.deliver(new Message.TimeoutNow(Shorthand.id(3), Shorthand.id(2), 1));
-      assertThat(cluster.raft(2).role()).isEqualTo("follower");
+      assertThat(cluster.raft(2).role()).isEqualTo(NodeRole.FOLLOWER);
     }
 
     /// The others can commit without the leader's disk, so one of them should lead.
@@ -231,7 +232,7 @@ class RaftThesisTest {
     void isolatedNodeKeepsItsTerm() {
       cluster.cut("1 2 | 3");
       cluster.tick(3, 10 * ELECTION_TICKS);
-      assertThat(cluster.raft(3).role()).isEqualTo("pre-candidate");
+      assertThat(cluster.raft(3).role()).isEqualTo(NodeRole.PRE_CANDIDATE);
       assertThat(cluster.raft(3).term()).isEqualTo(1);
       cluster.tickWithHeartbeats(1, 3);
       cluster.heal();
@@ -311,7 +312,7 @@ class RaftThesisTest {
       cluster.heal();
       cluster.deliver(new Message.PreVoteReply(Shorthand.id(2), Shorthand.id(3), 7, 1, false));
       assertThat(cluster.raft(3).term()).isEqualTo(7);
-      assertThat(cluster.raft(3).role()).isEqualTo("follower");
+      assertThat(cluster.raft(3).role()).isEqualTo(NodeRole.FOLLOWER);
     }
   }
 
@@ -458,9 +459,9 @@ class RaftThesisTest {
       node.timeout();
       node.sync(before);
       node.receive(vote(2, 1, 2, true));
-      assertThat(node.raft().role()).isEqualTo("candidate");
+      assertThat(node.raft().role()).isEqualTo(NodeRole.CANDIDATE);
       node.sync();
-      assertThat(node.raft().role()).isEqualTo("leader");
+      assertThat(node.raft().role()).isEqualTo(NodeRole.LEADER);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.raftctl.server;
 
 import io.raftctl.api.RequestId;
-import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.Node;
@@ -20,6 +19,7 @@ import io.raftctl.raft.log.DamagedEntryException;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.repair.Damage;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
@@ -253,7 +253,7 @@ public final class EchoNode implements Node {
     Configuration committed = committedMembers;
     return new NodeStatus(
         id,
-        Role.of(role),
+        NodeRole.of(role),
         term,
         leader,
         last,

@@ -12,6 +12,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.CommandText;
 import java.time.Duration;
@@ -170,11 +171,11 @@ record ClientVerbs(ScenarioCluster cluster) {
     line.print(row("ID", "ROLE", "TERM", "COMMIT", "APPLIED", "LAST", "FIRST", "SNAPSHOT"));
     for (NodeSummary node : states) {
       line.print(
-          node.role().equals("down")
-              ? row(node.id(), node.role(), "-", "-", "-", "-", "-", "-")
+          node.role() == null
+              ? row(node.id(), node.roleText(), "-", "-", "-", "-", "-", "-")
               : row(
                   node.id(),
-                  node.role(),
+                  node.roleText(),
                   node.term(),
                   node.commitIndex(),
                   node.appliedIndex(),
@@ -228,7 +229,7 @@ record ClientVerbs(ScenarioCluster cluster) {
       List<NodeId> leaving =
           ScenarioCluster.nodeIds(cluster.select(words.subList(1, words.size())));
       requireSuccess(cluster.world().remove(leaving, asked, request.micros));
-      boolean leads = asked != null && cluster.state(asked.value()).role().equals("leader");
+      boolean leads = asked != null && cluster.state(asked.value()).actsAs(NodeRole.LEADER);
       asked = leads ? asked : null; // The leader knows the new members.
     }
     Configuration members = cluster.world().members(asked == null ? cluster.node("leader") : asked);

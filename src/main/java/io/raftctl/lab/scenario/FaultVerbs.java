@@ -30,7 +30,7 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
   private void rot(Line line) throws ClusterException {
     long index = line.index(1);
     NodeId node = cluster.node(line.words(2, 2).getFirst());
-    if (!cluster.state(node.value()).role().equals("down")) {
+    if (cluster.state(node.value()).role() != null) {
       throw ClusterException.negative("node " + node + " is running", "kill it first");
     }
     if (!cluster.world().rot(node, index)) {

@@ -18,6 +18,7 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.role.NodeRole;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -176,7 +177,7 @@ public final class ScenarioCluster implements Cluster {
 
   @Override
   public Optional<String> followerId() {
-    return ids().stream().filter(id -> state(id).role().equals("follower")).findFirst();
+    return ids().stream().filter(id -> state(id).actsAs(NodeRole.FOLLOWER)).findFirst();
   }
 
   /// The node that a word names.

@@ -8,6 +8,7 @@ import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.ScriptedWorld.NodeSummary;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +51,12 @@ final class StudentVerbs {
   private void timeout(Line line) throws ClusterException {
     List<String> ids = cluster.select(line.words(1, Integer.MAX_VALUE));
     for (String id : ids) {
-      String role = cluster.state(id).role();
-      if (List.of("down", "paused", "leader").contains(role)) {
+      NodeSummary node = cluster.state(id);
+      boolean leads = node.actsAs(NodeRole.LEADER);
+      if (leads || node.role() == null || node.isPaused()) {
         throw ClusterException.negative(
             "node %s has no election timeout: it is %s%s"
-                .formatted(id, role.equals("leader") ? "the " : "", role),
+                .formatted(id, leads ? "the " : "", node.roleText()),
             "");
       }
     }
@@ -62,7 +64,7 @@ final class StudentVerbs {
     world.timeOut(ScenarioCluster.nodeIds(ids), STEP_MICROS);
     for (String id : ids) {
       NodeSummary now = cluster.state(id);
-      line.print("node %s is a %s in term %d".formatted(id, now.role(), now.term()));
+      line.print("node %s is a %s in term %d".formatted(id, now.roleText(), now.term()));
     }
   }
 

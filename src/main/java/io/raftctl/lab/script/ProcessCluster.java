@@ -5,10 +5,10 @@ import static io.raftctl.lab.script.Verb.Kind.NODES;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
 import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.store.CommandText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,7 +135,7 @@ public record ProcessCluster(
   @Override
   public Optional<String> followerId() {
     return observe().answers().stream()
-        .filter(node -> node.role() == Role.FOLLOWER && !node.blocked())
+        .filter(node -> node.role() == NodeRole.FOLLOWER && !node.blocked())
         .map(NodeReport::id)
         .filter(this::has)
         .findFirst();

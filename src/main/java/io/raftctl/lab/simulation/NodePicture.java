@@ -31,7 +31,7 @@ public final class NodePicture {
   }
 
   public String role() {
-    return raft == null ? "down" : node.isPaused() ? "paused" : raft.role();
+    return raft == null ? "down" : node.isPaused() ? "paused" : raft.role().text();
   }
 
   public long term() {

@@ -33,6 +33,7 @@ import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.SessionMachine;
@@ -335,7 +336,7 @@ final class NodeRun implements AutoCloseable {
     inbox.clear();
     final long term = raft.term();
     final long commit = raft.commitIndex();
-    final String role = raft.role();
+    final NodeRole role = raft.role();
     store.turnBegins(commit);
     world.safety().turnBegins(raft);
     watch.begins(raft, inputs);
@@ -366,7 +367,7 @@ final class NodeRun implements AutoCloseable {
     }
     node.turned(loop);
     served.turned();
-    if (raft.term() != term || !raft.role().equals(role)) {
+    if (raft.term() != term || raft.role() != role) {
       world.note(id, id + " is " + raft.role() + " of term " + raft.term());
     }
     if (more) {

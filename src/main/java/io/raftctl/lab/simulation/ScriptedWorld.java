@@ -22,6 +22,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.store.CommandText;
@@ -47,11 +48,12 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptedWorld {
   /// The state of a node.
   ///
-  /// @param role `leader`, `follower`, …, or `down`, or `paused`
+  /// @param role null if the node is down
   /// @param damage the damaged entries in one line; empty if there are none
   public record NodeSummary(
       NodeId id,
-      String role,
+      @Nullable NodeRole role,
+      boolean isPaused,
       long term,
       @Nullable NodeId leader,
       long commitIndex,
@@ -59,7 +61,17 @@ public final class ScriptedWorld {
       long lastIndex,
       long firstIndex,
       long snapshotIndex,
-      String damage) {}
+      String damage) {
+    /// Whether the node runs in this role, and is not paused.
+    public boolean actsAs(NodeRole wanted) {
+      return role == wanted && !isPaused;
+    }
+
+    /// The role, or `down`, or `paused`.
+    public String roleText() {
+      return role == null ? "down" : isPaused ? "paused" : role.text();
+    }
+  }
 
   /// An entry on a disk.
   ///
@@ -246,11 +258,12 @@ public final class ScriptedWorld {
     SimulatedNode node = cluster.node(id);
     Raft raft = node.raft();
     if (raft == null) {
-      return new NodeSummary(id, "down", 0, null, 0, 0, 0, 0, 0, "");
+      return new NodeSummary(id, null, false, 0, null, 0, 0, 0, 0, 0, "");
     }
     return new NodeSummary(
         id,
-        node.isPaused() ? "paused" : raft.role(),
+        raft.role(),
+        node.isPaused(),
         raft.term(),
         raft.leader(),
         raft.commitIndex(),
@@ -283,7 +296,7 @@ public final class ScriptedWorld {
     long jump = 10 * cluster.config().core().electionMicros();
     nodes.forEach(node -> perform(new Action.Jump(node, jump)));
     Predicate<NodeSummary> waits =
-        it -> it.term() == state(it.id()).term() && it.role().equals(state(it.id()).role());
+        it -> it.term() == state(it.id()).term() && it.role() == state(it.id()).role();
     passUntil(() -> before.stream().noneMatch(waits), microsMax);
   }
 
@@ -427,7 +440,7 @@ public final class ScriptedWorld {
   /// A commit index that a client may know: that of the node that it asks, if this node leads.
   private long known(@Nullable NodeId asked) {
     return Optional.ofNullable(asked)
-        .filter(id -> state(id).role().equals("leader"))
+        .filter(id -> state(id).actsAs(NodeRole.LEADER))
         .or(this::leader)
         .map(id -> state(id).commitIndex())
         .orElse(0L);

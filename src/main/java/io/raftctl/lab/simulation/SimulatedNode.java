@@ -1,9 +1,9 @@
 package io.raftctl.lab.simulation;
 
+
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.RequestId;
-import io.raftctl.api.Role;
 import io.raftctl.lab.simulation.SimulatedNetwork.Packet;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.NodeConfig;
@@ -213,7 +213,7 @@ final class SimulatedNode {
     NodeId leader = raft.leader();
     return new NodeReport(
         id.value(),
-        Role.of(raft.role()),
+        raft.role(),
         raft.term(),
         leader == null ? null : leader.value(),
         raft.commitIndex(),

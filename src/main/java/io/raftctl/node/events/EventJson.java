@@ -52,7 +52,7 @@ public final class EventJson {
     JsonObject json = new JsonObject();
     json.put("up", now.up());
     json.put("paused", now.paused());
-    json.put("role", now.role());
+    json.put("role", now.role().text());
     json.put("term", now.term());
     json.put("leader", value(now.leader()));
     json.put("vote", value(now.vote()));

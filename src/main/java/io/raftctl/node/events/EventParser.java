@@ -6,6 +6,7 @@ import io.raftctl.node.events.Event.Occurrence;
 import io.raftctl.node.events.NodeState.Timeout;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -50,7 +51,7 @@ public final class EventParser {
     return new NodeState(
         now.getBoolean("up", old.up()),
         now.getBoolean("paused", old.paused()),
-        now.getString("role", old.role()),
+        NodeRole.of(now.getString("role", old.role().text())),
         now.getLong("term", old.term()),
         now.has("leader") ? idOrNull(now, "leader") : old.leader(),
         now.has("vote") ? idOrNull(now, "vote") : old.vote(),

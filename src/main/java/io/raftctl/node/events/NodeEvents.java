@@ -115,7 +115,7 @@ public final class NodeEvents {
       return;
     }
     Raft raft = running.raft();
-    boolean led = reported.role().equals("leader");
+    boolean led = reported.leads();
     long term = reported.term();
     if (isNotable(raft)
         || obstacle(running) != reported.obstacle()
@@ -135,11 +135,11 @@ public final class NodeEvents {
   /// creates no objects while the node follows or leads.
   private boolean isNotable(Raft raft) {
     return raft.term() != reported.term()
-        || !raft.role().equals(reported.role())
+        || raft.role() != reported.role()
         || !Objects.equals(raft.leader(), reported.leader())
         || !Objects.equals(raft.vote(), reported.vote())
         || !Objects.equals(raft.members(), members) // Usually the same object.
-        || (reported.role().endsWith("candidate") && !raft.votes().equals(reported.votes()));
+        || (reported.role().campaigns() && !raft.votes().equals(reported.votes()));
   }
 
   /// The reason why the node takes no writes, or null. The first one counts if there are several.
@@ -176,7 +176,7 @@ public final class NodeEvents {
     Raft raft = running.raft();
     NodeState before = reported;
     reported = state(running, nowMicros);
-    boolean led = before.role().equals("leader") && before.term() == reported.term();
+    boolean led = before.leads() && before.term() == reported.term();
     if (led && raft.leads() && reported.commit() > before.commit()) {
       report(
           nowMicros,

@@ -2,6 +2,7 @@ package io.raftctl.node.events;
 
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// @param up whether its process runs. If not, the other fields have the values from before its
 ///   end, except that the end of a real process heals the links that it has cut
 /// @param paused whether its process is paused
-/// @param role `leader`, `candidate`, `pre-candidate`, `follower` or `learner`
 /// @param leader the leader of `term` as far as this node knows, or null
 /// @param vote the candidate that has this node's vote in `term`, or null
 /// @param votes the nodes that vote for this candidate, or that have elected this leader
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeState(
     boolean up,
     boolean paused,
-    String role,
+    NodeRole role,
     long term,
     @Nullable NodeId leader,
     @Nullable NodeId vote,
@@ -54,7 +54,7 @@ public record NodeState(
       new NodeState(
           false,
           false,
-          "follower",
+          NodeRole.FOLLOWER,
           0,
           null,
           null,
@@ -82,6 +82,10 @@ public record NodeState(
 
   /// The state that a leader keeps for a follower, as in Figure 2 of the paper.
   public record Peer(NodeId node, long nextIndex, long matchIndex) {}
+
+  public boolean leads() {
+    return role == NodeRole.LEADER;
+  }
 
   /// Whether the process runs and is not paused.
   public boolean answers() {
@@ -156,7 +160,7 @@ public record NodeState(
     return up == other.up
         && paused == other.paused
         && term == other.term
-        && role.equals(other.role)
+        && role == other.role
         && Objects.equals(leader, other.leader)
         && Objects.equals(vote, other.vote)
         && votes.equals(other.votes)

@@ -2,8 +2,8 @@ package io.raftctl.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.api.NodeReport;
-import io.raftctl.api.Role;
 import io.raftctl.proto.v1.StatusReply;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -60,7 +60,7 @@ final class WireStatus {
   static NodeReport decode(StatusReply reply) {
     return new NodeReport(
         reply.getId(),
-        Role.of(reply.getRole()),
+        NodeRole.of(reply.getRole()),
         reply.getTerm(),
         reply.getLeader().isEmpty() ? null : reply.getLeader(),
         reply.getCommitIndex(),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -60,6 +60,6 @@ class NoticesTest {
   }
 
   private static NodeReport node(String id, String role, String leader, long term) {
-    return new NodeReport(id, Role.of(role), term, leader, 1, 1, 1, 1, false, Set.of());
+    return new NodeReport(id, NodeRole.of(role), term, leader, 1, 1, 1, 1, false, Set.of());
   }
 }

@@ -97,7 +97,7 @@ final class MergedEvents extends RunEvents {
     JsonObject node = fold.nodes.get(id.value());
     boolean same =
         node.getBoolean("up")
-            && raft.role().equals(node.getString("role"))
+            && raft.role().text().equals(node.getString("role"))
             && raft.term() == node.getLong("term")
             && isNode(node, "leader", raft.leader())
             && isNode(node, "vote", raft.vote())
@@ -156,7 +156,7 @@ final class MergedEvents extends RunEvents {
   /// Compares the links that are cut, and the processes that run or are paused.
   void compareLinksAndProcesses(ScriptedWorld world) {
     for (NodeId id : world.begun()) {
-      String role = world.state(id).role();
+      String role = world.state(id).roleText();
       JsonObject node = fold.nodes.get(id.value());
       if (node == null) {
         assertThat(role).as("%s has never started", id).isEqualTo("down");

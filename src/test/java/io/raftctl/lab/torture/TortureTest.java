@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.torture.chart.ResponseTimeline;
@@ -14,6 +13,7 @@ import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.nemesis.Nemesis;
 import io.raftctl.lab.torture.workload.Workload;
+import io.raftctl.raft.role.NodeRole;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +64,7 @@ class TortureTest {
       return new Observation(
           new TreeSet<>(List.of("1", "2", "3")),
           answering.stream()
-              .map(id -> new NodeReport(id, Role.FOLLOWER, 2, "1", 7, 7, 7, 2, false, Set.of()))
+              .map(id -> new NodeReport(id, NodeRole.FOLLOWER, 2, "1", 7, 7, 7, 2, false, Set.of()))
               .toList());
     }
 

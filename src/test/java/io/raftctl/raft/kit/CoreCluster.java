@@ -12,6 +12,7 @@ import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.members.RestoreEntry;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -193,7 +194,7 @@ public final class CoreCluster {
       timeout(node);
       deliverAll();
       rounds++;
-    } while (raft(node).role().equals("pre-candidate") && raft(node).last().index() == 0);
+    } while (raft(node).role() == NodeRole.PRE_CANDIDATE && raft(node).last().index() == 0);
   }
 
   /// @return the proposal's ticket

@@ -195,9 +195,9 @@ final class Narrator {
     NodeId leader = raft.leader();
     String role =
         switch (raft.role()) {
-          case "leader" -> "leads term " + raft.term();
-          case "pre-candidate" -> "is a pre-candidate in term " + raft.term();
-          case "candidate" -> "is a candidate in term " + raft.term();
+          case LEADER -> "leads term " + raft.term();
+          case PRE_CANDIDATE -> "is a pre-candidate in term " + raft.term();
+          case CANDIDATE -> "is a candidate in term " + raft.term();
           default ->
               "follows %s in term %s".formatted(leader == null ? "nobody" : leader, raft.term());
         };

@@ -7,8 +7,8 @@ import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.admin.Peers.StatusAnswer;
 import io.raftctl.statemachine.access.AccessTable;
@@ -38,7 +38,7 @@ class ClusterStatusTest {
     List<String> links = List.of(cut);
     return new NodeReport(
         id,
-        Role.of(role),
+        NodeRole.of(role),
         term,
         leader.isEmpty() ? null : leader,
         0,
@@ -102,8 +102,8 @@ class ClusterStatusTest {
     ClusterStatus view =
         view(
             Set.of(),
-            new NodeReport("1", Role.LEADER, 4, "1", 10, 10, 12, 4, false, Set.of()),
-            new NodeReport("2", Role.FOLLOWER, 4, "1", 12, 7, 12, 4, false, Set.of()));
+            new NodeReport("1", NodeRole.LEADER, 4, "1", 10, 10, 12, 4, false, Set.of()),
+            new NodeReport("2", NodeRole.FOLLOWER, 4, "1", 12, 7, 12, 4, false, Set.of()));
     assertThat(view.nodes()).extracting(ClusterStatus.Row::lag).containsExactly(2L, 5L, 0L);
     assertThat(view.nodes().get(2).report()).isNull();
   }

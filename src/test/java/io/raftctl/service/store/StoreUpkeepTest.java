@@ -2,12 +2,12 @@ package io.raftctl.service.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.Role;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.Bytes;
@@ -33,7 +33,7 @@ class StoreUpkeepTest implements NodeStore {
   private final List<String> log = new ArrayList<>();
   private KeyValueStore store = withRevisions(new KeyValueStore());
   private int formats = FormatVersion.RELEASE_0_3;
-  private Role role = Role.LEADER;
+  private NodeRole role = NodeRole.LEADER;
 
   private static KeyValueStore withRevisions(KeyValueStore store) {
     store.beginRevisions();
@@ -68,7 +68,7 @@ class StoreUpkeepTest implements NodeStore {
   void historyStaysUntilItIsCompactedAlsoAfterARestart() throws IOException {
     update(70, ALL, 1 << 30);
     store = restarted(ALL);
-    role = Role.FOLLOWER;
+    role = NodeRole.FOLLOWER;
     update(10, 0, 1 << 30);
     assertThat(keysOrNone().compactedRevision()).isEqualTo(-1);
     assertThat(keysOrNone().historyBytes()).isGreaterThan(39_000_000);

@@ -79,7 +79,7 @@ final class AboutCluster {
     if (!cut.isEmpty()) {
       reasons.add(say("cut", Map.of("links", cut)));
     }
-    for (NodeId node : cluster.nodes(it -> it.role().equals("leader") && it.answers())) {
+    for (NodeId node : cluster.nodes(it -> it.leads() && it.answers())) {
       if (!node.equals(cluster.leader())) {
         reasons.add(say("cluster.stale", Map.of("node", node, "term", cluster.state(node).term())));
       }
@@ -119,7 +119,7 @@ final class AboutCluster {
   private static Sentence election(ClusterSummary cluster) {
     NodeId next =
         cluster.reach().stream()
-            .filter(it -> !cluster.state(it).role().equals("leader"))
+            .filter(it -> !cluster.state(it).leads())
             .filter(it -> cluster.state(it).timeout().dueMicros() > 0)
             .min(Comparator.comparingLong(it -> cluster.state(it).timeout().dueMicros()))
             .orElse(null);
@@ -127,9 +127,7 @@ final class AboutCluster {
       return say("cluster.lost");
     }
     List<NodeId> asking =
-        cluster.reach().stream()
-            .filter(it -> cluster.state(it).role().endsWith("candidate"))
-            .toList();
+        cluster.reach().stream().filter(it -> cluster.state(it).role().campaigns()).toList();
     return asking.isEmpty()
         ? say("cluster.election", Map.of("node", next))
         : say("cluster.asking", Map.of("nodes", asking));

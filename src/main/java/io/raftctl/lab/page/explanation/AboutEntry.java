@@ -66,7 +66,6 @@ final class AboutEntry {
   private static boolean isLed(long term, ClusterSummary cluster) {
     Collection<NodeState> nodes = cluster.all().values();
     return nodes.stream().noneMatch(it -> it.term() > term)
-        && nodes.stream()
-            .anyMatch(it -> it.up() && it.role().equals("leader") && it.term() == term);
+        && nodes.stream().anyMatch(it -> it.up() && it.leads() && it.term() == term);
   }
 }

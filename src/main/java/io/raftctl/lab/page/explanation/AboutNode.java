@@ -5,6 +5,7 @@ import static io.raftctl.lab.page.explanation.Texts.say;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ final class AboutNode {
     NodeState node = cluster.state(id);
     Obstacle obstacle = node.obstacle();
     boolean isUnreached = !node.up() && obstacle == Obstacle.NETWORK;
-    String state = node.answers() ? node.role() : node.up() ? "paused" : "down";
+    String state = node.answers() ? node.role().text() : node.up() ? "paused" : "down";
     List<Sentence> sentences = new ArrayList<>();
     sentences.add(
         node.answers()
@@ -71,8 +72,8 @@ final class AboutNode {
   }
 
   private static Sentence role(NodeId id, NodeState node, ClusterSummary cluster, long atMicros) {
-    String role = node.role();
-    if (role.equals("learner")) {
+    NodeRole role = node.role();
+    if (role == NodeRole.LEARNER) {
       return say("node.learner");
     }
     if (!cluster.voters().contains(id)) {
@@ -80,9 +81,9 @@ final class AboutNode {
     }
     NodeId leader = node.leader();
     String name;
-    if (role.equals("leader")) {
+    if (node.leads()) {
       name = id.equals(cluster.leader()) ? "leader" : "stale";
-    } else if (role.endsWith("candidate")) {
+    } else if (role.campaigns()) {
       name = "candidate";
     } else {
       name = leader == null ? "waiting" : "follower";
@@ -99,6 +100,6 @@ final class AboutNode {
   /// time for all voters.
   private static int needed(NodeState node) {
     int voters = node.voters().size();
-    return node.role().equals("pre-candidate") && node.last() == 0 ? voters : voters / 2 + 1;
+    return node.role() == NodeRole.PRE_CANDIDATE && node.last() == 0 ? voters : voters / 2 + 1;
   }
 }

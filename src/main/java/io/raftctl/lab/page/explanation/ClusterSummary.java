@@ -2,10 +2,10 @@ package io.raftctl.lab.page.explanation;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.api.Role;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +65,7 @@ record ClusterSummary(
 
   /// Whether to show a node that is not a voter. It must know the members, and run or be a learner.
   private static boolean isShownWithoutVote(NodeState node) {
-    return !node.voters().isEmpty() && (node.up() || node.role().equals("learner"));
+    return !node.voters().isEmpty() && (node.up() || node.role() == NodeRole.LEARNER);
   }
 
   private static NodeState state(Map<NodeId, NodeState> all, NodeId id) {
@@ -98,7 +98,7 @@ record ClusterSummary(
     node.cut().forEach(to -> cutLinks.add(id + ">" + to));
     return new NodeReport(
         id.value(),
-        Role.of(node.role()),
+        node.role(),
         node.term(),
         node.leader() == null ? null : node.leader().value(),
         node.commit(),

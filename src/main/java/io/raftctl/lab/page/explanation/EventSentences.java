@@ -12,6 +12,7 @@ import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.VoteRefusal;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -198,16 +199,16 @@ final class EventSentences {
 
   private static @Nullable Sentence role(NodeId node, NodeState was, NodeState now) {
     boolean begun = now.term() > was.term();
-    if (now.role().equals(was.role()) && !(now.role().equals("candidate") && begun)) {
+    if (now.role() == was.role() && !(now.role() == NodeRole.CANDIDATE && begun)) {
       return null;
     }
     Map<String, ?> values = Map.of("node", node, "term", now.term(), "votes", now.votes());
     return switch (now.role()) {
-      case "pre-candidate" ->
-          say(was.role().equals("candidate") ? "pre-candidate.again" : "pre-candidate", values);
-      case "candidate", "leader" -> say(now.role(), values);
+      case PRE_CANDIDATE ->
+          say(was.role() == NodeRole.CANDIDATE ? "pre-candidate.again" : "pre-candidate", values);
+      case CANDIDATE, LEADER -> say(now.role().text(), values);
       default -> {
-        if (!was.role().equals("leader")) {
+        if (!was.leads()) {
           yield null;
         }
         boolean member = now.voters().contains(node);
@@ -232,7 +233,7 @@ final class EventSentences {
       }
     }
     // The last index of a leader may be derived from its followers, and a restart loses entries.
-    if (now.last() < was.last() && was.up() && !was.unrecorded() && !was.role().equals("leader")) {
+    if (now.last() < was.last() && was.up() && !was.unrecorded() && !was.leads()) {
       long first = now.last() + 1;
       return say("deletes", Map.of("node", node, "entries", Texts.range(first, was.last())))
           .about(first, was.last());

@@ -91,7 +91,7 @@ public final class ExplainedRun implements Consumer<Event> {
   private void extendLeader(NodeState follower) {
     NodeId id = follower.leader();
     NodeState leader = id == null ? null : nodes.get(id);
-    if (leader == null || !leader.role().equals("leader") || leader.term() != follower.term()) {
+    if (leader == null || !leader.leads() || leader.term() != follower.term()) {
       return;
     }
     boolean fromLeader = follower.termAt(follower.last()) == follower.term();

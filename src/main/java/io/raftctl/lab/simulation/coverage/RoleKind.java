@@ -28,12 +28,11 @@ enum RoleKind {
       return DOWN;
     }
     return switch (raft.role()) {
-      case "follower" -> FOLLOWER;
-      case "learner" -> LEARNER;
-      case "pre-candidate" -> PRE_CANDIDATE;
-      case "candidate" -> CANDIDATE;
-      case "leader" -> LEADER;
-      default -> throw new AssertionError("no role " + raft.role());
+      case FOLLOWER -> FOLLOWER;
+      case LEARNER -> LEARNER;
+      case PRE_CANDIDATE -> PRE_CANDIDATE;
+      case CANDIDATE -> CANDIDATE;
+      case LEADER -> LEADER;
     };
   }
 }

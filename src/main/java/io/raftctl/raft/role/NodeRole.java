@@ -1,9 +1,9 @@
-package io.raftctl.api;
+package io.raftctl.raft.role;
 
 import java.util.Locale;
 
 /// The role of a node in its term (§5.1).
-public enum Role {
+public enum NodeRole {
   LEADER,
   CANDIDATE,
 
@@ -15,7 +15,7 @@ public enum Role {
   /// Receives the log, but does not vote.
   LEARNER;
 
-  private static final Role[] ALL = values();
+  private static final NodeRole[] ALL = values();
 
   private final String text = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
@@ -25,8 +25,8 @@ public enum Role {
   }
 
   /// The role with this text; FOLLOWER if there is none, as a later release may send others.
-  public static Role of(String text) {
-    for (Role role : ALL) {
+  public static NodeRole of(String text) {
+    for (NodeRole role : ALL) {
       if (role.text.equals(text)) {
         return role;
       }
