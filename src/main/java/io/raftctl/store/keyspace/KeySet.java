@@ -1,7 +1,6 @@
 package io.raftctl.store.keyspace;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -9,7 +8,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that a client may read or write: an immutable union of ranges.
+/// An immutable union of ranges, such as the keys that a client may read or write.
 public final class KeySet {
   private static final Bytes LOWEST = Bytes.EMPTY.with(0);
 
@@ -33,12 +32,49 @@ public final class KeySet {
     this.isAll = covers(KeyRange.ALL);
   }
 
+  /// A union that grows. It finds a key without a search through all ranges.
+  static final class Builder {
+    private final NavigableMap<Bytes, Bytes> parts = new TreeMap<>();
+
+    void add(KeyRange range) {
+      // Etcd has no empty key, so its ranges of all keys begin with the zero byte.
+      add(range.start().equals(LOWEST) ? Bytes.EMPTY : range.start(), endOf(range));
+    }
+
+    void addAll(Builder others) {
+      others.parts.forEach(this::add);
+    }
+
+    /// Adds a part in place of those that it touches.
+    private void add(Bytes start, Bytes end) {
+      if (!isBefore(start, end)) {
+        return;
+      }
+      Bytes first = start;
+      Bytes last = end;
+      Map.Entry<Bytes, Bytes> before = parts.floorEntry(start);
+      if (before != null
+          && (before.getValue().isEmpty() || start.compareTo(before.getValue()) <= 0)) {
+        first = before.getKey();
+      }
+      var touched =
+          end.isEmpty() ? parts.tailMap(first, true) : parts.subMap(first, true, end, true);
+      if (!touched.isEmpty() && !reaches(end, touched.lastEntry().getValue())) {
+        last = touched.lastEntry().getValue();
+      }
+      touched.clear();
+      parts.put(first, last);
+    }
+
+    boolean contains(Bytes key) {
+      return endAfter(parts, key) != null;
+    }
+  }
+
   public static KeySet of(Collection<KeyRange> ranges) {
-    NavigableMap<Bytes, Bytes> parts = new TreeMap<>();
-    ranges.stream()
-        .sorted(Comparator.comparing(KeyRange::start))
-        .forEach(range -> append(parts, range));
-    return new KeySet(List.of(parts));
+    Builder all = new Builder();
+    ranges.forEach(all::add);
+    return new KeySet(List.of(all.parts));
   }
 
   /// It does not copy the ranges of the sets.
@@ -46,19 +82,8 @@ public final class KeySet {
     return new KeySet(all.stream().flatMap(set -> set.sets.stream()).toList());
   }
 
-  private static void append(NavigableMap<Bytes, Bytes> parts, KeyRange range) {
-    // Etcd has no empty key, so its ranges of all keys begin with the zero byte.
-    Bytes start = range.start().equals(LOWEST) ? Bytes.EMPTY : range.start();
-    append(parts, start, endOf(range));
-  }
-
-  private static void append(NavigableMap<Bytes, Bytes> parts, Bytes start, Bytes end) {
-    Map.Entry<Bytes, Bytes> last = parts.lastEntry();
-    if (last == null || !(last.getValue().isEmpty() || start.compareTo(last.getValue()) <= 0)) {
-      parts.put(start, end);
-    } else if (!reaches(last.getValue(), end)) {
-      parts.put(last.getKey(), end);
-    }
+  private static boolean isBefore(Bytes key, Bytes end) {
+    return end.isEmpty() || key.compareTo(end) < 0;
   }
 
   private static Bytes endOf(KeyRange range) {
@@ -75,12 +100,17 @@ public final class KeySet {
   /// The end of a part with this key; null if the set lacks the key.
   private @Nullable Bytes endAfter(Bytes key) {
     for (NavigableMap<Bytes, Bytes> parts : sets) {
-      Map.Entry<Bytes, Bytes> part = parts.floorEntry(key);
-      if (part != null && (part.getValue().isEmpty() || key.compareTo(part.getValue()) < 0)) {
-        return part.getValue();
+      Bytes end = endAfter(parts, key);
+      if (end != null) {
+        return end;
       }
     }
     return null;
+  }
+
+  private static @Nullable Bytes endAfter(NavigableMap<Bytes, Bytes> parts, Bytes key) {
+    Map.Entry<Bytes, Bytes> part = parts.floorEntry(key);
+    return part != null && isBefore(key, part.getValue()) ? part.getValue() : null;
   }
 
   public boolean isAll() {
@@ -102,12 +132,9 @@ public final class KeySet {
   private KeySet merged() {
     KeySet result = merged;
     if (result == null) {
-      NavigableMap<Bytes, Bytes> parts = new TreeMap<>();
-      sets.stream()
-          .flatMap(set -> set.entrySet().stream())
-          .sorted(Map.Entry.comparingByKey())
-          .forEach(part -> append(parts, part.getKey(), part.getValue()));
-      result = new KeySet(List.of(parts));
+      Builder all = new Builder();
+      sets.forEach(parts -> parts.forEach(all::add));
+      result = new KeySet(List.of(all.parts));
       merged = result;
     }
     return result;

@@ -69,7 +69,7 @@ public final class RequestRules {
   }
 
   /// The keys that a list of operations changes.
-  private record Changes(Set<Bytes> puts, KeyRanges deletes) {}
+  private record Changes(Set<Bytes> puts, KeySet.Builder deletes) {}
 
   private static void checkChanges(Request.Txn txn) throws StoreException {
     changes(txn.success());
@@ -79,9 +79,10 @@ public final class RequestRules {
   /// Collects the changes of one branch, in the order in which etcd does it. Both branches of an
   /// inner transaction may put the same key, because only one of them runs.
   private static Changes changes(List<Request.Operation> operations) throws StoreException {
-    Changes all = new Changes(new TreeSet<>(), new KeyRanges());
+    Changes all = new Changes(new TreeSet<>(), new KeySet.Builder());
     for (Request.Operation operation : operations) {
-      if (operation instanceof Request.DeleteRange delete) {
+      // Etcd's check ignores a range without an end.
+      if (operation instanceof Request.DeleteRange delete && !delete.keys().isUnbounded()) {
         all.deletes.add(delete.keys());
       }
     }

@@ -6,24 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class KeyRangesTest {
+class KeySetBuilderTest {
   @Test
-  void unionContainsTheKeysOfItsBoundedRanges() {
+  void unionContainsTheKeysOfItsRanges() {
     RandomRequests random = new RandomRequests(1);
     for (int round = 0; round < 2_000; round++) {
-      KeyRanges union = new KeyRanges();
+      KeySet.Builder union = new KeySet.Builder();
       List<KeyRange> added = new ArrayList<>();
       for (int count = 0; count < round % 6; count++) {
         KeyRange range = random.keys();
         added.add(range);
-        KeyRanges other = new KeyRanges();
+        KeySet.Builder other = new KeySet.Builder();
         other.add(range);
         union.addAll(other);
       }
       for (int count = 0; count < 10; count++) {
         Bytes key = random.keys().start();
-        boolean expected =
-            added.stream().anyMatch(range -> !range.isUnbounded() && range.contains(key));
+        boolean expected = added.stream().anyMatch(range -> range.contains(key));
         assertThat(union.contains(key)).as("%s in %s", key, added).isEqualTo(expected);
       }
     }
