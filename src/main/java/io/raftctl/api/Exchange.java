@@ -1,7 +1,6 @@
 package io.raftctl.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.grack.nanojson.JsonObject;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
@@ -218,14 +217,18 @@ public final class Exchange {
   /// A node refuses an expired login before it reads the request, so the request can be repeated.
   private Result exchangeWithLogin() throws IOException {
     Result first = exchange();
-    if (first instanceof Answered answer
-        && (answer.status() == 401 // From the gateway.
-            || (answer.status() == 403
-                && new String(answer.body(), UTF_8).contains('"' + Tokens.INVALID_LOGIN + '"')))) {
+    if (first instanceof Answered answer && refusesLogin(answer)) {
       stage.set(Stage.UNSENT);
       return Tokens.logInAgain() && !deadline.isOver() ? exchange() : first;
     }
     return first;
+  }
+
+  private static boolean refusesLogin(Answered answer) {
+    JsonObject json = answer.status() == 403 ? Json.object(answer.body()) : null;
+    Problem problem = json == null ? null : Problem.fromJson(json);
+    return answer.status() == 401 // From the gateway.
+        || (problem != null && problem.refusal() == Refusal.INVALID_LOGIN);
   }
 
   private Result exchange() throws IOException {

@@ -10,33 +10,51 @@ import org.jspecify.annotations.Nullable;
 /// @param requestId the request that may yet be applied or was asked about, or null
 /// @param leader with [ErrorCode#NOT_LEADER], the id of the leader; null if none is known
 /// @param leaderAddress the address of this leader; null if it is unknown
+/// @param refusal the error that clients of etcd get for this problem; null if there is none
+/// @param etcdText the text of that error, perhaps with a detail after a colon; otherwise empty
 public record Problem(
     ErrorCode code,
     String message,
     String hint,
     @Nullable RequestId requestId,
     @Nullable String leader,
-    @Nullable Address leaderAddress) {
+    @Nullable Address leaderAddress,
+    @Nullable Refusal refusal,
+    String etcdText) {
+  public static final String HINT_OF_INVALID =
+      "docs/use/http.md lists the requests and their fields";
+
   public Problem(ErrorCode code, String message, String hint) {
     this(code, message, hint, null);
   }
 
   public Problem(ErrorCode code, String message, String hint, @Nullable RequestId requestId) {
-    this(code, message, hint, requestId, null, null);
+    this(code, message, hint, requestId, null, null, null, "");
+  }
+
+  /// @param leader null if the node knows none
+  public static Problem notLeader(
+      String message, String hint, @Nullable String leader, @Nullable Address address) {
+    return new Problem(ErrorCode.NOT_LEADER, message, hint, null, leader, address, null, "");
   }
 
   /// Reads the answer of a node; null if the JSON is no problem.
   public static @Nullable Problem fromJson(JsonObject json) {
     String code = json.getString("code");
-    return code == null
-        ? null
-        : new Problem(
-            ErrorCode.of(code),
-            json.getString("message", code),
-            json.getString("hint", ""),
-            null, // A client knows the id of its request.
-            json.getString("leader"),
-            Address.endpointOrNull(json.getString("leaderAddress")));
+    if (code == null) {
+      return null;
+    }
+    String message = json.getString("message", code);
+    Refusal refusal = Refusal.find(message);
+    return new Problem(
+        ErrorCode.of(code),
+        message,
+        json.getString("hint", ""),
+        null, // A client knows the id of its request.
+        json.getString("leader"),
+        Address.endpointOrNull(json.getString("leaderAddress")),
+        refusal,
+        refusal == null ? "" : refusal.text());
   }
 
   /// The problem as a node sends it (docs/use/http.md).
@@ -78,18 +96,29 @@ public record Problem(
 
   /// The same problem with this request id.
   public Problem about(RequestId request) {
-    return new Problem(code, message, hint, request, leader, leaderAddress);
+    return new Problem(code, message, hint, request, leader, leaderAddress, refusal, etcdText);
+  }
+
+  /// The same problem as an error of etcd, unless `error` is null.
+  public Problem knownAs(@Nullable Refusal error, String text) {
+    return error == null
+        ? this
+        : new Problem(code, message, hint, requestId, leader, leaderAddress, error, text);
+  }
+
+  /// The same problem, which raftctl's own clients get with another code and in other words.
+  public Problem explainedAs(ErrorCode ownCode, String ownMessage, String ownHint) {
+    return new Problem(
+        ownCode, ownMessage, ownHint, requestId, leader, leaderAddress, refusal, etcdText);
   }
 
   public Problem withCode(ErrorCode other) {
-    return new Problem(other, message, hint, requestId, leader, leaderAddress);
+    return explainedAs(other, message, hint);
   }
 
   /// The same problem with this hint, if it has none of its own.
   public Problem orHint(String other) {
-    return hint.isEmpty()
-        ? new Problem(code, message, other, requestId, leader, leaderAddress)
-        : this;
+    return hint.isEmpty() ? explainedAs(code, message, other) : this;
   }
 
   /// The problem of a command that is larger than this limit.

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the errors of etcd's JSON gateway (docs/use/etcd.md).
@@ -18,48 +19,49 @@ public final class EtcdRefusal {
     return code == null ? null : of(code.intValue(), error.getString("message", ""));
   }
 
+  /// The reason for which a node has cancelled a watch.
+  public static Problem denied(String text) {
+    return of(7, text);
+  }
+
   /// @param code the status code of gRPC
   private static Problem of(int code, String text) {
-    String message = withoutPrefix(text);
+    String etcdText = text.replaceFirst("^(rpc error: code = [A-Za-z]+ desc = )?etcdserver: ", "");
+    String message = etcdText.replaceFirst("^mvcc: ", "");
+    Refusal refusal = Refusal.find(etcdText);
+    Problem problem =
+        switch (refusal) {
+          case USER_EMPTY, WRONG_PASSWORD ->
+              new Problem(ErrorCode.DENIED, message, "check --user and --password-file");
+          // The message of etcd does not say which permission is missing.
+          case PERMISSION_DENIED ->
+              new Problem(
+                  ErrorCode.DENIED,
+                  "this certificate, token or user does not allow the request",
+                  "use another one, or keys that begin with its prefix");
+          // A member of an earlier release prevents it.
+          case NOT_CAPABLE -> new Problem(ErrorCode.NOT_FOUND, message, "");
+          case COMPACTED ->
+              new Problem(
+                  ErrorCode.NEGATIVE, "the revision was compacted", "read a newer revision");
+          case null, default -> byStatus(code, message);
+        };
+    return problem.knownAs(refusal, etcdText);
+  }
+
+  private static Problem byStatus(int code, String message) {
     return switch (code) {
-      case 3 ->
-          message.equals("user name is empty") || message.startsWith("authentication failed")
-              ? new Problem(ErrorCode.DENIED, message, "check --user and --password-file")
-              : new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests");
-      case 4, 14 ->
-          message.startsWith("not capable") // A member of an earlier release prevents it.
-              ? new Problem(ErrorCode.NOT_FOUND, message, "")
-              : Problem.unavailable(message, "");
+      case 3 -> new Problem(ErrorCode.INVALID, message, "docs/use/etcd.md describes the requests");
+      case 4, 14 -> Problem.unavailable(message, "");
       case 5, 9 -> new Problem(ErrorCode.NEGATIVE, message, "");
+      case 7, 16 -> new Problem(ErrorCode.DENIED, message, "see 'raftctl token --help'");
       case 8 -> new Problem(ErrorCode.TOO_LARGE, message, "");
       case 11 ->
-          message.contains("compacted")
-              ? new Problem(
-                  ErrorCode.NEGATIVE, "the revision was compacted", "read a newer revision")
-              : new Problem(
-                  ErrorCode.NEGATIVE,
-                  "the revision does not exist yet",
-                  "use --revision 0 for the newest");
-      case 7, 16 -> denied(text);
+          new Problem(
+              ErrorCode.NEGATIVE,
+              "the revision does not exist yet",
+              "use --revision 0 for the newest");
       default -> new Problem(ErrorCode.FAILED, message, "check the node with 'raftctl status'");
     };
-  }
-
-  /// Adds a hint, because etcd's message does not say which permission is missing.
-  public static Problem denied(String text) {
-    String message = withoutPrefix(text);
-    if (message.equals("user name is empty")) {
-      return of(3, text);
-    }
-    return message.equals("permission denied")
-        ? new Problem(
-            ErrorCode.DENIED,
-            "this certificate, token or user does not allow the request",
-            "use another one, or keys that begin with its prefix")
-        : new Problem(ErrorCode.DENIED, message, "see 'raftctl token --help'");
-  }
-
-  private static String withoutPrefix(String text) {
-    return text.replaceFirst("^(rpc error: code = [A-Za-z]+ desc = )?etcdserver: (mvcc: )?", "");
   }
 }

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.Map;
@@ -104,7 +105,7 @@ public final class UserLogin {
     try {
       return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));
     } catch (ClusterException e) {
-      if (e.problem().message().equals("authentication is not enabled")) {
+      if (e.problem().refusal() == Refusal.AUTH_OFF) {
         return null;
       }
       throw e;

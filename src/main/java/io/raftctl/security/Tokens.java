@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A token has 160 random bits, so nobody can find it from its hash.
 public final class Tokens {
-  /// Etcd's message for a login that has ended. Clients compare it, because the reply that cancels
-  /// a watch has no status code.
-  public static final String INVALID_LOGIN = "invalid auth token";
 
   /// Lets people and tools recognize a token that was published by mistake.
   private static final String BEGINNING = "raftctl_";

@@ -1,13 +1,13 @@
 package io.raftctl.server;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.NodeGate;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.grpc.ClusterCheck;

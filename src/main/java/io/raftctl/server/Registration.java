@@ -2,12 +2,12 @@ package io.raftctl.server;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.grpc.PeerAdmin;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
@@ -173,8 +173,7 @@ final class Registration implements AutoCloseable {
             // Another node may listen at a member's address, so a refusal does not stop a member.
             // With Auth on, the leader sends the log and the nodes' token once an operator has
             // added this node.
-            boolean lacksToken = problem.message().equals(Refusal.withoutUser().message());
-            if (lacksToken) {
+            if (problem.refusal() == Refusal.USER_EMPTY) {
               limitedLog.log(
                   "Auth is on, so this node waits for the log, which it gets after 'member add'");
             } else if (mayBeMember(status) || mayBeMember(served.node().status())) {

@@ -1,6 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.access.UserTable;
@@ -117,7 +118,8 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
         "this needs the role '%s', which %s does not have".formatted(role, permissions.holder());
     if (permissions.isUser()) {
       String hint = "use a user with the role root; a certificate must allow the request too";
-      throw Refusal.PERMISSION_DENIED.explainedAs(ErrorCode.DENIED, message, hint);
+      throw new RequestException(
+          Refusal.PERMISSION_DENIED.problem().explainedAs(ErrorCode.DENIED, message, hint));
     }
     throw new RequestException(
         ErrorCode.DENIED, message, "use a certificate or a token with --role " + needed.text());
@@ -201,7 +203,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
           : identities.ofLogin(login, admitted == null);
     }
     if (certificate == null || !port.namesUsers) {
-      throw Refusal.withoutUser();
+      throw new RequestException(Refusal.withoutUser());
     }
     return identities
         .ofUser(certificate.commonName())

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
@@ -63,23 +64,23 @@ public record Admission(
     try {
       RequestRules.check(request, operationsMax);
     } catch (StoreException refusal) {
-      throw Refusal.of(refusal).exception();
+      throw new RequestException(refusal.refusal());
     }
     if (request instanceof Request.Alarm) {
       AccessControl.requireRole(caller.permissions(), ClientRole.OPERATE);
       if (node.status().members().formats() < FormatVersion.RELEASE_0_4) {
-        throw Refusal.NOT_CAPABLE.exception(
-            "not capable: alarms need release 0.4.0 on all nodes; upgrade them");
+        throw new RequestException(
+            Refusal.NOT_CAPABLE.problem("alarms need release 0.4.0 on all nodes; upgrade them"));
       }
     } else if (!caller.permissions().allow(ClientRole.WRITE) && !isReadOnly(request)) {
-      throw Refusal.PERMISSION_DENIED.exception();
+      throw new RequestException(Refusal.PERMISSION_DENIED);
     }
     checkKeys(caller, request);
   }
 
   public void checkSize(Caller caller, byte[] command) {
     if (caller.entrance() != Entrance.RAFTCTL && command.length > requestBytesMax) {
-      throw Refusal.REQUEST_TOO_LARGE.exception();
+      throw new RequestException(Refusal.REQUEST_TOO_LARGE);
     }
     if (command.length > commandBytesMax()) {
       throw new RequestException(Problem.tooLarge(commandBytesMax()));
@@ -117,11 +118,12 @@ public record Admission(
       // Each node would have to collect them between two heartbeats.
       int max = KeySpace.KEYS_AT_ONCE_MAX;
       String hint = "use several requests";
+      String detail = "it affects %d keys, and the limit is %d; %s".formatted(count, max, hint);
       throw new RequestException(
-          new Problem(ErrorCode.INVALID, "the request concerns more than " + max + " keys", hint),
-          Refusal.REQUEST_TOO_LARGE,
-          "request is too large: it affects %d keys, and the limit is %d; %s"
-              .formatted(count, max, hint));
+          Refusal.REQUEST_TOO_LARGE
+              .problem(detail)
+              .explainedAs(
+                  ErrorCode.INVALID, "the request concerns more than " + max + " keys", hint));
     }
   }
 
@@ -213,7 +215,7 @@ public record Admission(
   public void checkVoter(Caller caller) {
     NodeStatus now = node.status();
     if (caller.entrance() == Entrance.ETCD && now.members().staysLearner(now.id())) {
-      throw Refusal.NOT_FOR_LEARNERS.exception();
+      throw new RequestException(Refusal.NOT_FOR_LEARNERS);
     }
   }
 
@@ -249,7 +251,7 @@ public record Admission(
   private static RequestException denied(Caller caller, String message, String hint) {
     return caller.entrance() == Entrance.RAFTCTL
         ? new RequestException(ErrorCode.DENIED, message, hint)
-        : Refusal.PERMISSION_DENIED.exception();
+        : new RequestException(Refusal.PERMISSION_DENIED);
   }
 
   private static RequestException outsideOfKeys(Caller caller) {

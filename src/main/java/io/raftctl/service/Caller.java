@@ -1,5 +1,6 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.service.budget.RequestMemory;
 import java.time.Duration;
@@ -51,7 +52,7 @@ public record Caller(
   /// @throws RequestException if the client has other permissions now
   public void checkAgain() {
     if (!proof.permissions(Proof.Use.RUNNING).equals(permissions)) {
-      throw Refusal.OLD_PERMISSIONS.exception();
+      throw new RequestException(Refusal.OLD_PERMISSIONS);
     }
   }
 

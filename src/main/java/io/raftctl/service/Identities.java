@@ -1,6 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Node;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
@@ -118,24 +119,28 @@ public final class Identities {
       return Permissions.NODE;
     }
     if (knowsAll) {
-      throw Refusal.INVALID_LOGIN.exception();
+      throw new RequestException(Refusal.INVALID_LOGIN);
     }
     // Clients of etcd repeat a write only after they were told to log in again.
     RequestException late = RequestException.notCaughtUp();
-    throw Refusal.INVALID_LOGIN.explainedAs(late.code(), late.message(), late.hint());
+    throw new RequestException(
+        Refusal.INVALID_LOGIN.problem().explainedAs(late.code(), late.message(), late.hint()));
   }
 
   Permissions ofUser(String name) {
     UserTable table = users();
     UserTable.User user = table.users().get(name);
     if (name.isEmpty()) {
-      throw Refusal.withoutUser();
+      throw new RequestException(Refusal.withoutUser());
     }
     if (user == null) {
-      throw Refusal.PERMISSION_DENIED.explainedAs(
-          ErrorCode.DENIED,
-          "Auth is on, and there is no user '%s'".formatted(RequestException.oneLine(name)),
-          "add it with 'etcdctl user add', or give --user");
+      throw new RequestException(
+          Refusal.PERMISSION_DENIED
+              .problem()
+              .explainedAs(
+                  ErrorCode.DENIED,
+                  "Auth is on, and there is no user '%s'".formatted(RequestException.oneLine(name)),
+                  "add it with 'etcdctl user add', or give --user"));
     }
     Known now = known;
     if (now.revision != table.revision()) {

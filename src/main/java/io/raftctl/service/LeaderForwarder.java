@@ -2,6 +2,8 @@ package io.raftctl.service;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
@@ -163,11 +165,13 @@ public final class LeaderForwarder {
 
     private RequestException problem(Answer answer) {
       return switch (answer) {
-        case Answer.Unavailable _ when node.halted() != null -> Refusal.STOPPED.exception();
-        case Answer.Unavailable(_, boolean isFull) when isFull -> Refusal.NO_SPACE.exception();
+        case Answer.Unavailable _ when node.halted() != null ->
+            new RequestException(Refusal.STOPPED);
+        case Answer.Unavailable(_, boolean isFull) when isFull ->
+            new RequestException(Refusal.NO_SPACE);
         case Answer.Denied(String reason, String hint) ->
-            Refusal.NOT_CAPABLE.exception("not capable: " + reason + "; " + hint);
-        case Answer.Indeterminate _ -> Refusal.TIMED_OUT.exception();
+            new RequestException(Refusal.NOT_CAPABLE.problem(reason + "; " + hint));
+        case Answer.Indeterminate _ -> new RequestException(Refusal.TIMED_OUT);
         default -> RequestException.of(answer, members);
       };
     }
@@ -217,11 +221,12 @@ public final class LeaderForwarder {
     }
 
     private void timeOut() {
-      Refusal late = Refusal.TIMED_OUT;
+      Problem late = Refusal.TIMED_OUT.problem();
       result.completeExceptionally(
-          writes
-              ? late.exception()
-              : late.explainedAs(ErrorCode.UNAVAILABLE, late.text(), "try again"));
+          new RequestException(
+              writes
+                  ? late
+                  : late.explainedAs(ErrorCode.UNAVAILABLE, late.message(), "try again")));
     }
   }
 }

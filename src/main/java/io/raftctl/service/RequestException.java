@@ -3,6 +3,7 @@ package io.raftctl.service;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
@@ -20,25 +21,20 @@ import org.jspecify.annotations.Nullable;
 public final class RequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final int MESSAGE_CHARS_MAX = 1000;
-  static final String HINT_OF_INVALID = "docs/use/http.md lists the requests and their fields";
 
   private final transient Problem problem;
-  private final @Nullable Refusal refusal;
-  private final String reason;
 
   public RequestException(ErrorCode code, String message, String hint) {
     this(new Problem(code, oneLine(message), hint));
   }
 
-  public RequestException(Problem problem) {
-    this(problem, null, "");
+  public RequestException(Refusal refusal) {
+    this(refusal.problem());
   }
 
-  RequestException(Problem problem, @Nullable Refusal refusal, String reason) {
+  public RequestException(Problem problem) {
     super(problem.message(), null, false, false);
     this.problem = problem;
-    this.refusal = refusal;
-    this.reason = reason;
   }
 
   /// Shortens a message and replaces control characters. A message may quote a client, and is sent
@@ -52,7 +48,7 @@ public final class RequestException extends RuntimeException {
   }
 
   public static RequestException invalid(String message) {
-    return new RequestException(ErrorCode.INVALID, message, HINT_OF_INVALID);
+    return new RequestException(ErrorCode.INVALID, message, Problem.HINT_OF_INVALID);
   }
 
   /// Makes a value from a client's text.
@@ -106,8 +102,7 @@ public final class RequestException extends RuntimeException {
     String message = leader == null ? "this node knows no leader" : "node " + leader + " leads";
     String hint = address == null ? "try again, or ask another node" : "ask " + address;
     String id = leader == null ? null : leader.value();
-    return new RequestException(
-        new Problem(ErrorCode.NOT_LEADER, message, hint, null, id, address));
+    return new RequestException(Problem.notLeader(message, hint, id, address));
   }
 
   /// The problem of a request that the node has not done.
@@ -146,7 +141,7 @@ public final class RequestException extends RuntimeException {
     Throwable cause = unwrap(failure);
     return switch (cause) {
       case RequestException problem -> problem;
-      case StoreException refusal -> Refusal.of(refusal).exception();
+      case StoreException refusal -> new RequestException(refusal.refusal());
       case CancellationException _, InterruptedException _ ->
           new RequestException(ErrorCode.CANCELLED, "the request was cancelled", "");
       default -> {
@@ -167,7 +162,7 @@ public final class RequestException extends RuntimeException {
 
   /// The same problem with this request id.
   public RequestException about(RequestId id) {
-    return new RequestException(problem.about(id), refusal, reason);
+    return new RequestException(problem.about(id));
   }
 
   public Problem problem() {
@@ -181,8 +176,8 @@ public final class RequestException extends RuntimeException {
   /// Whether the client was refused because of its identity or its permissions. An expired login
   /// does not count, because its client logs in again.
   public boolean isDenial() {
-    return (code() == ErrorCode.DENIED && refusal != Refusal.INVALID_LOGIN)
-        || refusal == Refusal.USER_EMPTY;
+    return (code() == ErrorCode.DENIED && refusal() != Refusal.INVALID_LOGIN)
+        || refusal() == Refusal.USER_EMPTY;
   }
 
   public String message() {
@@ -196,11 +191,6 @@ public final class RequestException extends RuntimeException {
 
   /// The refusal that clients of etcd know for this problem; null if there is none.
   public @Nullable Refusal refusal() {
-    return refusal;
-  }
-
-  /// The text of [#refusal], perhaps with more information after a colon.
-  public String reason() {
-    return reason;
+    return problem.refusal();
   }
 }

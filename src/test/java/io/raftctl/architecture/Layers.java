@@ -25,11 +25,11 @@ final class Layers {
     DIRECT.put("storage", List.of("raft"));
     DIRECT.put("transport", List.of("raft", "api"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));
-    DIRECT.put("statemachine", List.of());
-    DIRECT.put("statemachine.session", List.of("statemachine", "api"));
+    DIRECT.put("statemachine", List.of("api"));
+
     DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
     DIRECT.put("store", List.of("statemachine"));
-    DIRECT.put("node", List.of("storage", "transport", "statemachine.session", "store"));
+    DIRECT.put("node", List.of("storage", "transport", "store"));
     DIRECT.put("node.events", List.of("node"));
     DIRECT.put("service", List.of("node", "statemachine.exec"));
     DIRECT.put("server", List.of("service", "transport.grpc", "node.events"));

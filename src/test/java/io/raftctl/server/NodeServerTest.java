@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
@@ -105,7 +106,7 @@ class NodeServerTest {
         catchThrowableOfType(
             StartException.class,
             () -> TestNodes.start(settings(anyPort(), anyPort(), file), _ -> {}));
-    assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
+    assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
     assertThat(refusal)
         .hasMessage(
             "cannot write the ready file %s (%s); choose another --ready-file"
@@ -182,7 +183,7 @@ class NodeServerTest {
           new NodeSettings[] {settings(taken, anyPort(), null), settings(anyPort(), taken, null)}) {
         StartException refusal =
             catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
-        assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
+        assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
         assertThat(refusal).hasMessageMatching("cannot listen on " + taken + " .*in use.*");
         assertThat(refusal.getMessage()).doesNotContain("\n");
       }
@@ -209,7 +210,7 @@ class NodeServerTest {
           catchThrowableOfType(
               StartException.class,
               () -> TestNodes.start(settings(wanted, anyPort(), null), _ -> {}));
-      assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
+      assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
       assertThat(refusal.getMessage()).contains(folder.resolve("data").toRealPath().toString());
       assertThat(first.halted()).isNotDone();
     }
@@ -224,7 +225,7 @@ class NodeServerTest {
         catchThrowableOfType(
             StartException.class,
             () -> TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {}));
-    assertThat(refusal.kind()).isEqualTo(StartException.Kind.LOCAL_IO);
+    assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
     assertThat(data.resolve("thesis.txt")).hasContent("years of work");
   }
 
@@ -236,11 +237,11 @@ class NodeServerTest {
     NodeSettings second = with(first, "another", first.heartbeat(), Map.of());
     String refusal = "belongs to node 1 of cluster 'test', not to node 1 of cluster 'another'";
 
-    assertRefused(second, StartException.Kind.LOCAL_IO, refusal);
+    assertRefused(second, ErrorCode.FAILED, refusal);
     assertThat(lock).hasContent("4711\n");
 
     Files.delete(lock);
-    assertRefused(second, StartException.Kind.LOCAL_IO, refusal);
+    assertRefused(second, ErrorCode.FAILED, refusal);
     assertThat(lock).doesNotExist();
   }
 
@@ -293,15 +294,14 @@ class NodeServerTest {
   }
 
   private static void assertRefused(NodeSettings settings, String message) {
-    assertRefused(settings, StartException.Kind.USAGE, message);
+    assertRefused(settings, ErrorCode.USAGE, message);
   }
 
-  private static void assertRefused(
-      NodeSettings settings, StartException.Kind kind, String message) {
+  private static void assertRefused(NodeSettings settings, ErrorCode kind, String message) {
     StartException refusal =
         catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
     assertThat(refusal).hasMessageContaining(message);
-    assertThat(refusal.kind()).isEqualTo(kind);
+    assertThat(refusal.problem().code()).isEqualTo(kind);
   }
 
   @Test
@@ -342,7 +342,7 @@ class NodeServerTest {
       assertThat(found).isFalse();
 
       NodeSettings again = settings(server.listening(), anyPort(), ready);
-      assertRefused(again, StartException.Kind.LOCAL_IO, "in use");
+      assertRefused(again, ErrorCode.FAILED, "in use");
       assertThat(ready).hasContent(server.readyLine() + "\n");
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.access.AccessTable;

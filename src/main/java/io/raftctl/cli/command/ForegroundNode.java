@@ -43,10 +43,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     try {
       server = NodeServer.start(settings, exec, pages(settings), log);
     } catch (StartException e) {
-      throw switch (e.kind()) {
-        case USAGE -> ClusterException.usage(e.what(), e.hint());
-        case LOCAL_IO -> ClusterException.local(e.what(), e.hint());
-      };
+      throw new ClusterException(e.problem());
     }
     Tokens.useCurrentInProcess(server::nodeToken);
     stopWithProcess(server);

@@ -9,6 +9,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
@@ -164,7 +165,7 @@ public final class WatchFeed implements AutoCloseable {
     if (reply.getBoolean("canceled") && Gateway.number(reply, "compact_revision") == 0) {
       String reason = reply.getString("cancel_reason", "the watch was refused");
       Problem refusal = EtcdRefusal.denied(reason);
-      boolean mayRepeat = refusal.message().equals(Tokens.INVALID_LOGIN) && Tokens.logInAgain();
+      boolean mayRepeat = refusal.refusal() == Refusal.INVALID_LOGIN && Tokens.logInAgain();
       throw new ClusterException(mayRepeat ? refusal.withCode(ErrorCode.UNAVAILABLE) : refusal);
     }
     return reply;

@@ -1,12 +1,12 @@
 package io.raftctl.lab.simulation;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.LeaderForwarder.Forwarding;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.LeaseService;
@@ -64,7 +64,8 @@ final class SimulatedLeaderLink implements LeaderLink {
     }
     world.coverage().reach(Mark.REQUEST_PASSED_ON);
     CompletableFuture<A> answer = new CompletableFuture<>();
-    Runnable broken = () -> answer.completeExceptionally(Refusal.CONNECTION_LOST.exception());
+    Runnable broken =
+        () -> answer.completeExceptionally(new RequestException(Refusal.CONNECTION_LOST));
     Runnable lost = () -> run.plan(0, broken);
     Consumer<Runnable> back =
         reply -> world.carry(to.leader(), node.id(), () -> run.plan(0, reply), lost);

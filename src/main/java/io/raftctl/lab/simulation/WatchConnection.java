@@ -1,9 +1,9 @@
 package io.raftctl.lab.simulation;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -106,7 +106,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   @Override
   public void end(@Nullable Throwable cause) {
-    failure = cause == null ? Refusal.WATCH_CANCELED.exception() : cause;
+    failure = cause == null ? new RequestException(Refusal.WATCH_CANCELED) : cause;
     onReply.run();
   }
 
@@ -128,7 +128,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   WatchReply read() {
     if (unread.isEmpty()) {
       throw SimulatedServices.problem(
-          failure == null ? Refusal.CONNECTION_LOST.exception() : failure);
+          failure == null ? new RequestException(Refusal.CONNECTION_LOST) : failure);
     }
     wasStalled |= !isReady() && client.nanos() - blockedNanos > STALL.toNanos();
     if (!isReady() && run != null && stream != null) {

@@ -7,6 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.AuthGrpc;
 import io.raftctl.proto.etcd.AuthRoleGetRequest;
 import io.raftctl.proto.etcd.AuthRoleGetResponse;
@@ -25,7 +26,6 @@ import io.raftctl.server.etcd.file.AuthRecords;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.UserService;
 import io.raftctl.service.store.StoreService;
@@ -145,7 +145,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
 
   private static UserChange grant(AuthRoleGrantPermissionRequest request) {
     if (!request.hasPerm()) {
-      throw EtcdError.PERMISSION_NOT_GIVEN.toException();
+      throw new RequestException(Refusal.PERMISSION_NOT_GIVEN);
     }
     KeyGrant keys = AuthRecords.grant(request.getPerm());
     return new UserChange(Kind.ROLE_GRANT_PERMISSION, request.getName(), "", keys);
@@ -163,7 +163,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
   private static AuthUserGetResponse user(AuthUserGetRequest request, UserTable table) {
     UserTable.User user = table.users().get(request.getName());
     if (user == null) {
-      throw Refusal.USER_NOT_FOUND.exception();
+      throw new RequestException(Refusal.USER_NOT_FOUND);
     }
     return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
   }
@@ -171,7 +171,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
   private static AuthRoleGetResponse role(AuthRoleGetRequest request, UserTable table) {
     List<KeyGrant> grants = table.roles().get(request.getRole());
     if (grants == null) {
-      throw Refusal.ROLE_NOT_FOUND.exception();
+      throw new RequestException(Refusal.ROLE_NOT_FOUND);
     }
     List<KeyGrant> shown = request.getRole().equals(UserTable.ROOT) ? List.of(ALL_KEYS) : grants;
     return AuthRoleGetResponse.newBuilder()

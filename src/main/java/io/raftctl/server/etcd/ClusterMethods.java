@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.ClusterGrpc;
 import io.raftctl.proto.etcd.Member;
@@ -154,23 +155,29 @@ public record ClusterMethods(
                     Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
                     switch (service.attempt(request, limit)) {
                       case Answer.Done _ -> reply.complete(encode.apply(request));
-                      case Answer.Denied _ -> throw EtcdError.MEMBERS_NOT_READY.toException();
+                      case Answer.Denied _ -> throw new RequestException(Refusal.MEMBERS_NOT_READY);
                       case Answer.Unavailable _ when !request.promote().isEmpty() ->
-                          throw EtcdError.LEARNER_NOT_READY.toException();
+                          throw new RequestException(Refusal.LEARNER_NOT_READY);
                       case Answer other -> failed.accept(other);
                     }
                   } catch (RequestException problem) {
-                    EtcdError error = EtcdError.MEMBERS_NOT_READY;
-                    boolean isAsInEtcd = problem.code() == ErrorCode.DENIED;
-                    reply.completeExceptionally(
-                        isAsInEtcd ? error.toException() : error.toException(problem.message()));
+                    reply.completeExceptionally(asInEtcd(problem));
                   } catch (InterruptedException | RuntimeException failure) {
                     reply.completeExceptionally(failure);
                   }
                 });
   }
 
-  /// @throws StatusRuntimeException if the member runs as `raftctl node`, which would enter its old
+  private static RequestException asInEtcd(RequestException problem) {
+    if (problem.refusal() != null) {
+      return problem;
+    }
+    Refusal error = Refusal.MEMBERS_NOT_READY;
+    return new RequestException(
+        problem.code() == ErrorCode.DENIED ? error.problem() : error.problem(problem.message()));
+  }
+
+  /// @throws RequestException if the member runs as `raftctl node`, which would enter its old
   ///   address again
   private MemberRequest lasting(MemberRequest move) {
     try {
@@ -179,8 +186,9 @@ public record ClusterMethods(
       }
       return move;
     } catch (RequestException refusal) {
-      throw EtcdError.MEMBER_RUNS.toException(
-          refusal.message() + "; stop it, update it, and start it with the new URL");
+      throw new RequestException(
+          Refusal.MEMBER_RUNS.problem(
+              refusal.message() + "; stop it, update it, and start it with the new URL"));
     }
   }
 }

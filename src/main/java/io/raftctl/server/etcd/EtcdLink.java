@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmType;
@@ -23,7 +24,6 @@ import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.PeerChannels;
 import io.raftctl.service.LeaderForwarder.Forwarding;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.LeaderLink;
@@ -149,7 +149,7 @@ public final class EtcdLink implements LeaderLink {
   private static Throwable problem(Throwable failure) {
     return switch (RequestException.unwrap(failure)) {
       case PeerChannels.NoAnswerException silence ->
-          silence.sent() ? Refusal.CONNECTION_LOST.exception() : unsent();
+          silence.sent() ? new RequestException(Refusal.CONNECTION_LOST) : unsent();
       case StatusRuntimeException refusal -> GrpcProblems.decode(refusal);
       default -> failure;
     };

@@ -5,6 +5,7 @@ import static io.raftctl.security.ClientRole.READ;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
@@ -24,7 +25,7 @@ import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.AdminService;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.StoreService;
@@ -119,7 +120,7 @@ public record MaintenanceMethods(
       throw Status.FAILED_PRECONDITION
           .withDescription(
               "the node is still full, and its alarm ends by itself once it has room; "
-                  + Refusal.NO_SPACE.hint())
+                  + Refusal.NO_SPACE.problem().hint())
           .asRuntimeException();
     }
     return change(caller, member, false);
@@ -169,14 +170,14 @@ public record MaintenanceMethods(
       Caller caller, MoveLeaderRequest request) {
     NodeStatus now = served.node().status();
     if (!now.leads()) {
-      throw EtcdError.NOT_LEADER.toException();
+      throw new RequestException(Refusal.NOT_LEADER);
     }
     NodeId target =
         now.members().members().stream()
             .filter(node -> EtcdIds.ofMember(node) == request.getTargetID())
             .filter(node -> !now.members().learners().contains(node))
             .findAny()
-            .orElseThrow(EtcdError.BAD_TRANSFEREE::toException);
+            .orElseThrow(() -> new RequestException(Refusal.BAD_TRANSFEREE));
     if (target.equals(now.id())) {
       return completedFuture(MoveLeaderResponse.getDefaultInstance());
     }
@@ -185,7 +186,7 @@ public record MaintenanceMethods(
         .handle(
             (_, failure) -> {
               if (failure != null) {
-                throw Refusal.TIMED_OUT.exception();
+                throw new RequestException(Refusal.TIMED_OUT);
               }
               return MoveLeaderResponse.getDefaultInstance();
             });

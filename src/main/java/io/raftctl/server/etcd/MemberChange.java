@@ -1,10 +1,11 @@
 package io.raftctl.server.etcd;
 
-import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
+import io.raftctl.api.Refusal;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.ServedNode;
 import java.net.URI;
@@ -13,8 +14,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 
-/// Converts the changes of members in etcd's protocol. All methods throw [StatusRuntimeException]
-/// if etcd would refuse the change.
+/// Converts the changes of members in etcd's protocol. All methods throw [RequestException] if etcd
+/// would refuse the change.
 final class MemberChange {
   private final Configuration members;
   private final SortedMap<NodeId, Address> addresses;
@@ -29,7 +30,7 @@ final class MemberChange {
   MemberRequest add(NodeId node, List<String> urls, boolean learner, int learnersMax) {
     if (learner
         && members.learners().stream().filter(members::staysLearner).count() >= learnersMax) {
-      throw EtcdError.TOO_MANY_LEARNERS.toException();
+      throw new RequestException(Refusal.TOO_MANY_LEARNERS);
     }
     return MemberRequest.of(
         Map.of(node.value(), freeAddress(urls).toString()), List.of(), List.of(), !learner);
@@ -58,7 +59,7 @@ final class MemberChange {
   MemberRequest promote(long id) {
     NodeId node = member(id);
     if (!members.learners().contains(node)) {
-      throw EtcdError.NOT_A_LEARNER.toException();
+      throw new RequestException(Refusal.NOT_A_LEARNER);
     }
     return MemberRequest.of(Map.of(), List.of(node.value()), List.of(), false);
   }
@@ -71,13 +72,13 @@ final class MemberChange {
     return members.members().stream()
         .filter(node -> EtcdIds.ofMember(node) == id)
         .findFirst()
-        .orElseThrow(EtcdError.MEMBER_NOT_FOUND::toException);
+        .orElseThrow(() -> new RequestException(Refusal.MEMBER_NOT_FOUND));
   }
 
   private Address freeAddress(List<String> urls) {
     Address address = address(urls);
     if (addresses.values().stream().anyMatch(address::isSameAs)) {
-      throw EtcdError.MEMBER_URLS_EXIST.toException();
+      throw new RequestException(Refusal.MEMBER_URLS_EXIST);
     }
     return address;
   }
@@ -92,6 +93,6 @@ final class MemberChange {
     } catch (IllegalArgumentException e) {
       // The error is the same as for a wrong scheme.
     }
-    throw EtcdError.MEMBER_URLS_INVALID.toException();
+    throw new RequestException(Refusal.MEMBER_URLS_INVALID);
   }
 }

@@ -1,13 +1,14 @@
 package io.raftctl.server.etcd;
 
 import io.grpc.Status;
+import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.PutOutcome;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.service.LeaderForwarder.Forwarding;
-import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.transport.grpc.IoThread;
@@ -123,7 +124,7 @@ final class PutBatches {
       if (failure != null) {
         result.completeExceptionally(failure);
       } else if (reply.getOutcomesCount() != batch.size()) {
-        result.completeExceptionally(Refusal.CONNECTION_LOST.exception());
+        result.completeExceptionally(new RequestException(Refusal.CONNECTION_LOST));
       } else {
         complete(reply.getOutcomes(position), result);
       }

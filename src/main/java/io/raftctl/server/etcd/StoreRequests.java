@@ -1,13 +1,14 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
+import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.Compare;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
-import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.Request;
@@ -17,8 +18,8 @@ import io.raftctl.store.keyspace.Request.Target;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Converts messages of etcd to requests of the store. Throws [io.grpc.StatusRuntimeException] for
-/// parts that the store does not know.
+/// Converts messages of etcd to requests of the store. Throws [RequestException] for parts that the
+/// store does not know.
 final class StoreRequests {
   // The position in each list is the number of the value in etcd's protocol.
   static final List<Target> SORT_TARGETS =
@@ -34,9 +35,9 @@ final class StoreRequests {
 
   private StoreRequests() {}
 
-  private static <T> T known(List<T> values, int number, EtcdError unknown) {
+  private static <T> T known(List<T> values, int number, Refusal unknown) {
     if (number < 0 || number >= values.size()) {
-      throw unknown.toException();
+      throw new RequestException(unknown);
     }
     return values.get(number);
   }
@@ -47,8 +48,8 @@ final class StoreRequests {
         range.getRevision(),
         range.getLimit(),
         new Request.Sort(
-            known(SORT_TARGETS, range.getSortTargetValue(), EtcdError.INVALID_SORT_OPTION),
-            known(DIRECTIONS, range.getSortOrderValue(), EtcdError.INVALID_SORT_OPTION)),
+            known(SORT_TARGETS, range.getSortTargetValue(), Refusal.INVALID_SORT_OPTION),
+            known(DIRECTIONS, range.getSortOrderValue(), Refusal.INVALID_SORT_OPTION)),
         range.getKeysOnly(),
         range.getCountOnly(),
         new Request.Bounds(range.getMinModRevision(), range.getMaxModRevision()),
@@ -85,7 +86,7 @@ final class StoreRequests {
             case REQUEST_PUT -> put(operation.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(operation.getRequestDeleteRange());
             case REQUEST_TXN -> txn(operation.getRequestTxn());
-            case REQUEST_NOT_SET -> throw Refusal.KEY_NOT_FOUND.exception();
+            case REQUEST_NOT_SET -> throw new RequestException(Refusal.KEY_NOT_FOUND);
           });
     }
     return converted;
@@ -94,8 +95,8 @@ final class StoreRequests {
   private static Request.Compare compare(Compare compare) {
     return new Request.Compare(
         keys(compare.getKey(), compare.getRangeEnd()),
-        known(COMPARE_TARGETS, compare.getTargetValue(), EtcdError.UNKNOWN_COMPARISON),
-        known(RELATIONS, compare.getResultValue(), EtcdError.UNKNOWN_COMPARISON),
+        known(COMPARE_TARGETS, compare.getTargetValue(), Refusal.UNKNOWN_COMPARISON),
+        known(RELATIONS, compare.getResultValue(), Refusal.UNKNOWN_COMPARISON),
         number(compare),
         bytes(compare.getValue()));
   }

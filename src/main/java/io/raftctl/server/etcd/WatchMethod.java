@@ -1,13 +1,14 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
+import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
 import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.security.ClientRole;
-import io.raftctl.security.Tokens;
 import io.raftctl.server.connection.MessageView;
+import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.store.WatchOptions;
@@ -93,10 +94,9 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
 
   private static String text(WatchReply.Reason reason) {
     return switch (reason) {
-      case DENIED -> "rpc error: code = PermissionDenied desc = etcdserver: permission denied";
-      case INVALID_LOGIN ->
-          "rpc error: code = Unauthenticated desc = etcdserver: " + Tokens.INVALID_LOGIN;
-      case NO_USER -> "rpc error: code = InvalidArgument desc = etcdserver: user name is empty";
+      case DENIED -> GrpcProblems.cancelReason(Refusal.PERMISSION_DENIED);
+      case INVALID_LOGIN -> GrpcProblems.cancelReason(Refusal.INVALID_LOGIN);
+      case NO_USER -> GrpcProblems.cancelReason(Refusal.USER_EMPTY);
       case NO_MEMORY ->
           "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch";
       case EMPTY_RANGE -> "mvcc: watcher range is empty";

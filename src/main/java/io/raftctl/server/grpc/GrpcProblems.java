@@ -7,8 +7,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.util.Locale;
@@ -43,7 +43,9 @@ public final class GrpcProblems {
     Refusal refusal = problem.refusal();
     if (refusal != null && entrance != Entrance.RAFTCTL) {
       boolean hasNewCode = isRecent && refusal == Refusal.NOT_FOR_LEARNERS;
-      return ofEtcd(hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal), problem.reason());
+      Status.Code code = hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal);
+      return NodeRefusal.refusal(
+          code.toStatus().withDescription(ETCD_PREFIX + problem.problem().etcdText()), ETCD);
     }
     Status status = code(problem.code()).toStatus().withDescription(problem.problem().line());
     StatusRuntimeException error = NodeRefusal.refusal(status, problem.code().text());
@@ -63,9 +65,10 @@ public final class GrpcProblems {
     };
   }
 
-  /// An error of etcd. Its clients recognize it by the code and the text.
-  public static StatusRuntimeException ofEtcd(Status.Code code, String text) {
-    return NodeRefusal.refusal(code.toStatus().withDescription(ETCD_PREFIX + text), ETCD);
+  /// A refusal as etcd writes it into the reply that cancels a watch.
+  public static String cancelReason(Refusal refusal) {
+    return "rpc error: code = %s desc = %s%s"
+        .formatted(label(code(refusal)), ETCD_PREFIX, refusal.text());
   }
 
   /// Reads the refusal of another node ([NodeRefusal#is]).
@@ -76,20 +79,24 @@ public final class GrpcProblems {
     String code = NodeRefusal.code(error);
     if (code.equals(ETCD)) {
       String reason = line.substring(line.startsWith(ETCD_PREFIX) ? ETCD_PREFIX.length() : 0);
-      for (Refusal refusal : Refusal.values()) {
-        if (reason.equals(refusal.text()) || reason.startsWith(refusal.text() + ": ")) {
-          return refusal.exception(reason);
-        }
+      Refusal refusal = Refusal.find(reason);
+      if (refusal == null) {
+        return error;
       }
-      return error;
+      Problem usual = refusal.problem();
+      return new RequestException(
+          usual.explainedAs(usual.code(), reason, usual.hint()).knownAs(refusal, reason));
     }
     Metadata trailers = error.getTrailers();
     byte[] hint = trailers == null ? null : trailers.get(HINT);
     // The relay and nodes of earlier releases send only the line.
-    return new RequestException(
+    Problem problem =
         hint == null
             ? Problem.of(ErrorCode.of(code), line)
-            : Problem.of(ErrorCode.of(code), line, new String(hint, UTF_8)));
+            : Problem.of(ErrorCode.of(code), line, new String(hint, UTF_8));
+    Refusal refusal = Refusal.find(problem.message());
+    return new RequestException(
+        refusal == null ? problem : problem.knownAs(refusal, refusal.text()));
   }
 
   private static Status.Code code(ErrorCode code) {
@@ -108,28 +115,6 @@ public final class GrpcProblems {
   }
 
   private static Status.Code code(Refusal refusal) {
-    return switch (refusal) {
-      case EMPTY_KEY, KEY_NOT_FOUND, VALUE_PROVIDED, LEASE_PROVIDED -> Status.Code.INVALID_ARGUMENT;
-      case TOO_MANY_OPERATIONS, DUPLICATE_KEY -> Status.Code.INVALID_ARGUMENT;
-      case WRITE_ID_USED, REQUEST_TOO_LARGE -> Status.Code.INVALID_ARGUMENT;
-      case COMPACTED, FUTURE_REVISION, LEASE_TTL_TOO_LARGE -> Status.Code.OUT_OF_RANGE;
-      case NO_SPACE -> Status.Code.RESOURCE_EXHAUSTED;
-      case LEASE_NOT_FOUND -> Status.Code.NOT_FOUND;
-      case LEASE_EXISTS -> Status.Code.FAILED_PRECONDITION;
-      case WATCH_CANCELED -> Status.Code.CANCELLED;
-      case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
-      case INVALID_LOGIN -> Status.Code.UNAUTHENTICATED;
-      case USER_EMPTY, ROLE_EMPTY, WRONG_PASSWORD, INVALID_USER_CHANGE ->
-          Status.Code.INVALID_ARGUMENT;
-      case AUTH_OFF, ROOT_MISSING, ROOT_WITHOUT_ROLE, TOO_MANY_USERS ->
-          Status.Code.FAILED_PRECONDITION;
-      case USER_EXISTS, USER_NOT_FOUND, ROLE_EXISTS, ROLE_NOT_FOUND ->
-          Status.Code.FAILED_PRECONDITION;
-      case ROLE_NOT_GRANTED, PERMISSION_NOT_GRANTED -> Status.Code.FAILED_PRECONDITION;
-      // Clients open their watches again only after this code.
-      case OLD_PERMISSIONS -> Status.Code.UNAVAILABLE;
-      case NOT_FOR_LEARNERS, NO_LEADER, STOPPED, NOT_CAPABLE -> Status.Code.UNAVAILABLE;
-      case TIMED_OUT, CONNECTION_LOST -> Status.Code.UNAVAILABLE;
-    };
+    return Status.Code.valueOf(refusal.status().name());
   }
 }

@@ -1,9 +1,10 @@
 package io.raftctl.server.grpc;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Node;
 import io.raftctl.service.Background;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,7 +32,7 @@ public final class LeaderRequirement {
 
   public void check() {
     if (hasLostLeader()) {
-      throw Refusal.NO_LEADER.exception();
+      throw new RequestException(Refusal.NO_LEADER);
     }
   }
 
@@ -51,7 +52,7 @@ public final class LeaderRequirement {
     checksWithoutLeader = hasLostLeader() ? checksWithoutLeader + 1 : 0;
     if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
       for (ReplyStream<?> stream : streams) {
-        stream.end(Refusal.NO_LEADER.exception());
+        stream.end(new RequestException(Refusal.NO_LEADER));
       }
     }
   }

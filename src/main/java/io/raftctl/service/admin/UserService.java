@@ -1,6 +1,7 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
@@ -15,7 +16,6 @@ import io.raftctl.service.CommandService;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserRefusal;
@@ -111,19 +111,22 @@ public final class UserService {
       users = Blocking.await(withLoginKey(caller));
     }
     if (!users.isEnabled()) {
-      throw Refusal.AUTH_OFF.exception();
+      throw new RequestException(Refusal.AUTH_OFF);
     }
     UserTable.User user = users.users().get(name);
     String hash = user == null ? UserTable.User.NO_PASSWORD : user.hash();
     CompletableFuture<Boolean> check = passwords.matches(hash, password);
     try {
       if (!Blocking.await(check)) {
-        throw Refusal.WRONG_PASSWORD.explainedAs(
-            ErrorCode.DENIED,
-            user == null
-                ? "there is no such user"
-                : "wrong password of user " + RequestException.oneLine(name),
-            "");
+        throw new RequestException(
+            Refusal.WRONG_PASSWORD
+                .problem()
+                .explainedAs(
+                    ErrorCode.DENIED,
+                    user == null
+                        ? "there is no such user"
+                        : "wrong password of user " + RequestException.oneLine(name),
+                    ""));
       }
     } finally {
       check.cancel(false);
@@ -175,9 +178,10 @@ public final class UserService {
         to -> {
           // A leader of release 0.2.0 does not know the request.
           if (node.status().members().formats() < FormatVersion.RELEASE_0_3) {
-            throw Refusal.NOT_CAPABLE.exception(
-                "not capable: users need release 0.3.0 on all nodes; upgrade them, or try again in"
-                    + " a moment");
+            throw new RequestException(
+                Refusal.NOT_CAPABLE.problem(
+                    "users need release 0.3.0 on all nodes; upgrade them, or try again in"
+                        + " a moment"));
           }
           return remote.send(to);
         });
@@ -189,7 +193,7 @@ public final class UserService {
       result.complete(reply.get());
     } else {
       result.completeExceptionally(
-          Refusal.of(UserRefusal.valueOf(done.reply().text())).exception());
+          new RequestException(UserRefusal.valueOf(done.reply().text()).refusal()));
     }
   }
 }

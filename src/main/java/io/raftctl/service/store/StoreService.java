@@ -1,5 +1,6 @@
 package io.raftctl.service.store;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -8,7 +9,6 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.LeaderForwarder;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.UserTable;
@@ -195,7 +195,7 @@ public final class StoreService implements AutoCloseable {
     try {
       return type.cast(keys.apply(request).result());
     } catch (StoreException refusal) {
-      throw Refusal.of(refusal).exception();
+      throw new RequestException(refusal.refusal());
     }
   }
 
@@ -279,9 +279,9 @@ public final class StoreService implements AutoCloseable {
       }
       result.complete(typed);
     } catch (StoreException refusal) {
-      result.completeExceptionally(Refusal.of(refusal).exception());
+      result.completeExceptionally(new RequestException(refusal.refusal()));
     } catch (ClassCastException | IllegalArgumentException otherRequest) {
-      result.completeExceptionally(Refusal.WRITE_ID_USED.exception());
+      result.completeExceptionally(new RequestException(Refusal.WRITE_ID_USED));
     }
   }
 

@@ -1,9 +1,9 @@
 package io.raftctl.service.store;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.Proof;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import io.raftctl.store.keyspace.KeyRange;
 import java.util.Collection;
@@ -42,7 +42,7 @@ final class WatchAccess {
     try {
       Permissions now = caller.proof().permissions(Proof.Use.NEW);
       if (!now.readable().covers(keys)) {
-        throw Refusal.PERMISSION_DENIED.exception();
+        throw new RequestException(Refusal.PERMISSION_DENIED);
       }
       return new Admitted(now);
     } catch (RequestException problem) {

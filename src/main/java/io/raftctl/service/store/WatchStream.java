@@ -1,9 +1,10 @@
 package io.raftctl.service.store;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
@@ -229,7 +230,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       // After a refused login, jetcd retries the watch only if this stream has no error.
       end();
       // After a normal end, jetcd would tell its listener a second time that the watch is closed.
-      client.end(Refusal.WATCH_CANCELED.exception());
+      client.end(new RequestException(Refusal.WATCH_CANCELED));
     }
   }
 

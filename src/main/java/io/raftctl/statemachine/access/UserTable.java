@@ -2,6 +2,7 @@ package io.raftctl.statemachine.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.UserLimits;
 import io.raftctl.statemachine.access.UserRefusal.RefusedException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -36,12 +37,6 @@ public record UserTable(
 
   /// The beginning of each token of a login, and of the token of the nodes.
   public static final String LOGIN = "login.";
-
-  /// The most users, and the most roles.
-  public static final int NAMES_MAX = 10_000;
-
-  public static final int ROLES_OF_USER_MAX = 100;
-  public static final int GRANTS_OF_ROLE_MAX = 1000;
 
   /// @param hash the bcrypt hash of the password, or [#NO_PASSWORD]
   /// @param roles in the order of their names
@@ -94,7 +89,7 @@ public record UserTable(
   private UserTable addUser(String name, String hash) throws RefusedException {
     UserRefusal.USER_EMPTY.unless(!name.isEmpty());
     UserRefusal.USER_EXISTS.unless(!users.containsKey(name));
-    UserRefusal.TOO_MANY.unless(users.size() < NAMES_MAX);
+    UserRefusal.TOO_MANY.unless(users.size() < UserLimits.NAMES_MAX);
     return with(name, new User(hash, List.of()));
   }
 
@@ -115,7 +110,7 @@ public record UserTable(
     if (user.roles().contains(role)) {
       return this;
     }
-    UserRefusal.TOO_MANY.unless(user.roles().size() < ROLES_OF_USER_MAX);
+    UserRefusal.TOO_MANY.unless(user.roles().size() < UserLimits.ROLES_OF_USER_MAX);
     List<String> more = Stream.concat(user.roles().stream(), Stream.of(role)).sorted().toList();
     return with(name, new User(user.hash(), more));
   }
@@ -129,7 +124,7 @@ public record UserTable(
   private UserTable addRole(String name) throws RefusedException {
     UserRefusal.ROLE_EMPTY.unless(!name.isEmpty());
     UserRefusal.ROLE_EXISTS.unless(!roles.containsKey(name));
-    UserRefusal.TOO_MANY.unless(roles.size() < NAMES_MAX);
+    UserRefusal.TOO_MANY.unless(roles.size() < UserLimits.NAMES_MAX);
     return next(users, roles.plus(name, List.of()));
   }
 
@@ -150,7 +145,7 @@ public record UserTable(
     List<KeyGrant> grants = new ArrayList<>(grants(role));
     grants.replaceAll(it -> it.hasRangeOf(keys) ? keys : it);
     if (!grants.contains(keys)) {
-      UserRefusal.TOO_MANY.unless(grants.size() < GRANTS_OF_ROLE_MAX);
+      UserRefusal.TOO_MANY.unless(grants.size() < UserLimits.GRANTS_OF_ROLE_MAX);
       grants.add(keys);
       grants.sort(Comparator.comparing(KeyGrant::start));
     }

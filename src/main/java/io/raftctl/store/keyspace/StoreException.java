@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.statemachine.Reply;
 
 /// A request was refused. It has changed nothing.
@@ -10,27 +11,33 @@ public final class StoreException extends Exception {
   /// codes come last.
   public enum Code implements Reply.Typed {
     /// The key is empty.
-    EMPTY_KEY,
+    EMPTY_KEY(Refusal.EMPTY_KEY),
     /// A put with `ignoreValue` has a value.
-    VALUE_PROVIDED,
+    VALUE_PROVIDED(Refusal.VALUE_PROVIDED),
     /// A put with `ignoreLease` has a lease.
-    LEASE_PROVIDED,
+    LEASE_PROVIDED(Refusal.LEASE_PROVIDED),
     /// A transaction has more comparisons or operations than allowed.
-    TOO_MANY_OPERATIONS,
+    TOO_MANY_OPERATIONS(Refusal.TOO_MANY_OPERATIONS),
     /// A transaction puts a key twice, or puts and deletes it.
-    DUPLICATE_KEY,
+    DUPLICATE_KEY(Refusal.DUPLICATE_KEY),
     /// A put with `ignoreValue` or `ignoreLease` names a key that does not exist.
-    KEY_NOT_FOUND,
+    KEY_NOT_FOUND(Refusal.KEY_NOT_FOUND),
     /// The revision was compacted.
-    COMPACTED,
+    COMPACTED(Refusal.COMPACTED),
     /// The revision does not exist yet.
-    FUTURE_REVISION,
-    LEASE_NOT_FOUND,
-    LEASE_EXISTS,
+    FUTURE_REVISION(Refusal.FUTURE_REVISION),
+    LEASE_NOT_FOUND(Refusal.LEASE_NOT_FOUND),
+    LEASE_EXISTS(Refusal.LEASE_EXISTS),
     /// The time to live is above [Lease#TTL_SECONDS_MAX].
-    LEASE_TTL_TOO_LARGE,
+    LEASE_TTL_TOO_LARGE(Refusal.LEASE_TTL_TOO_LARGE),
     /// A request in the log would return too much.
-    RESULT_TOO_LARGE;
+    RESULT_TOO_LARGE(Refusal.REQUEST_TOO_LARGE);
+
+    private final Refusal refusal;
+
+    Code(Refusal refusal) {
+      this.refusal = refusal;
+    }
 
     @Override
     public String stored() {
@@ -52,6 +59,10 @@ public final class StoreException extends Exception {
 
   public Reply reply() {
     return Reply.typed(false, code);
+  }
+
+  public Refusal refusal() {
+    return code.refusal;
   }
 
   public Code code() {

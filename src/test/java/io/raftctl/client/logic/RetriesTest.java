@@ -37,7 +37,7 @@ class RetriesTest {
   }
 
   private static Failure notLeader(Address leader) {
-    return new Failure(new Problem(ErrorCode.NOT_LEADER, "", "", null, "2", leader), true);
+    return new Failure(Problem.notLeader("", "", "2", leader), true);
   }
 
   /// A retry without an answer would turn a certain refusal into an unknown outcome. With a short

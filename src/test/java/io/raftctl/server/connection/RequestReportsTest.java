@@ -2,9 +2,10 @@ package io.raftctl.server.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Refusal;
+import io.raftctl.service.RequestException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,12 +19,14 @@ class RequestReportsTest {
 
   @Test
   void onlyDenialsAreLoggedAndAFloodIsCut() {
-    reports.begin("KV/Range", "unary", client).end("OutOfRange", Refusal.COMPACTED.exception());
+    reports
+        .begin("KV/Range", "unary", client)
+        .end("OutOfRange", new RequestException(Refusal.COMPACTED));
     for (int i = 0; i < 100; i++) {
       RequestReports.Running request = reports.begin("KV/Put", "unary", client);
       var _ = request.admitted(Caller.NODE);
       request.end(
-          "PermissionDenied", Refusal.PERMISSION_DENIED.exception("permission denied: " + i));
+          "PermissionDenied", new RequestException(Refusal.PERMISSION_DENIED.problem("" + i)));
     }
 
     assertThat(log)

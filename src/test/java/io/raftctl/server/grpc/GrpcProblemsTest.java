@@ -3,8 +3,8 @@ package io.raftctl.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.Refusal;
 import io.raftctl.service.RequestException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,7 +25,7 @@ class GrpcProblemsTest {
   @ParameterizedTest
   @EnumSource
   void refusalIsTheSameAfterACallBetweenNodes(Refusal refusal) {
-    RequestException sent = refusal.exception(refusal.text() + ": more");
+    RequestException sent = new RequestException(refusal.problem("more"));
     RequestException received =
         (RequestException) GrpcProblems.decode(GrpcProblems.encode(sent, Entrance.PASSED_ON));
     assertThat(received.refusal()).isEqualTo(refusal);
