@@ -1,8 +1,8 @@
 package io.raftctl.api;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFailure;
-import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +59,7 @@ public final class Exchange {
       Math.clamp(Runtime.getRuntime().maxMemory() / 8, 16 << 20, 1 << 30);
 
   private final Address node;
+  private final ClientCredentials credentials;
   private final String path;
   private final byte @Nullable [] body;
   private final Deadline deadline;
@@ -82,8 +83,14 @@ public final class Exchange {
   private volatile boolean tooLarge;
 
   private Exchange(
-      Address node, String path, byte @Nullable [] body, Deadline deadline, boolean streams) {
+      Address node,
+      ClientCredentials credentials,
+      String path,
+      byte @Nullable [] body,
+      Deadline deadline,
+      boolean streams) {
     this.node = node;
+    this.credentials = credentials;
     this.path = path;
     this.body = body;
     this.deadline = deadline;
@@ -92,14 +99,23 @@ public final class Exchange {
 
   /// Starts a POST of JSON, or a GET if there is no body.
   public static Exchange start(
-      Address node, String path, byte @Nullable [] body, Deadline deadline) {
-    return new Exchange(node, path, body, deadline, false).started();
+      Address node,
+      ClientCredentials credentials,
+      String path,
+      byte @Nullable [] body,
+      Deadline deadline) {
+    return new Exchange(node, credentials, path, body, deadline, false).started();
   }
 
   /// The same, with further headers.
   public static Exchange start(
-      Address node, String path, Map<String, String> headers, byte[] body, Deadline deadline) {
-    Exchange exchange = new Exchange(node, path, body, deadline, false);
+      Address node,
+      ClientCredentials credentials,
+      String path,
+      Map<String, String> headers,
+      byte[] body,
+      Deadline deadline) {
+    Exchange exchange = new Exchange(node, credentials, path, body, deadline, false);
     exchange.headers = headers;
     return exchange.started();
   }
@@ -107,8 +123,12 @@ public final class Exchange {
   /// The same, for an answer that is read while it arrives. The time until the deadline applies
   /// again to each read.
   public static Exchange stream(
-      Address node, String path, byte @Nullable [] body, Deadline deadline) {
-    return new Exchange(node, path, body, deadline, true).started();
+      Address node,
+      ClientCredentials credentials,
+      String path,
+      byte @Nullable [] body,
+      Deadline deadline) {
+    return new Exchange(node, credentials, path, body, deadline, true).started();
   }
 
   private Exchange started() {
@@ -197,11 +217,11 @@ public final class Exchange {
 
   private void run() {
     try {
-      Problem exposure = exposure(node.host(), node);
+      Problem exposure = exposure(node.host(), node, credentials);
       result.complete(exposure == null ? exchangeWithLogin() : new Failed(exposure));
     } catch (IOException | RuntimeException e) {
       boolean sent = stage.get() == Stage.SENT;
-      String reason = node + " " + SingleRequest.describe(e, sent);
+      String reason = node + " " + SingleRequest.describe(e, sent, credentials.identity());
       SSLException failure = TlsFailure.in(e);
       String distrust =
           failure != null && TlsFailure.isPlainText(failure)
@@ -219,7 +239,7 @@ public final class Exchange {
     Result first = exchange();
     if (first instanceof Answered answer && refusesLogin(answer)) {
       stage.set(Stage.UNSENT);
-      return Tokens.logInAgain() && !deadline.isOver() ? exchange() : first;
+      return credentials.logIn().getAsBoolean() && !deadline.isOver() ? exchange() : first;
     }
     return first;
   }
@@ -234,8 +254,8 @@ public final class Exchange {
   private Result exchange() throws IOException {
     HttpURLConnection open =
         body == null
-            ? SingleRequest.open(node.toString(), path)
-            : SingleRequest.openPost(node.toString(), path, body.length);
+            ? SingleRequest.open(node.toString(), credentials, path)
+            : SingleRequest.openPost(node.toString(), credentials, path, body.length);
     connection = open;
     headers.forEach(open::setRequestProperty);
     open.setConnectTimeout(millis(deadline.atMost(CONNECT_MAX)));
@@ -259,8 +279,9 @@ public final class Exchange {
   /// The refusal to send the access token to a host in plain text; null if nobody else can read it.
   ///
   /// @param host the host of `node`, or the IP address that it stands for
-  public static @Nullable Problem exposure(String host, Address node) {
-    return Tokens.isExposedTo(host)
+  public static @Nullable Problem exposure(
+      String host, Address node, ClientCredentials credentials) {
+    return credentials.isExposedTo(host)
         ? new Problem(
             ErrorCode.DENIED, node + " would get the token in plain text", "use TLS, with --tls-ca")
         : null;

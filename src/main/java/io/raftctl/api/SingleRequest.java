@@ -1,8 +1,8 @@
 package io.raftctl.api;
 
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -14,9 +14,10 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// A single HTTP request to a node: opens its connection, and reads the answer or the failure. It
-/// uses TLS if this process has an identity ([TlsIdentity#ofProcess]).
+/// uses TLS if the credentials have an identity.
 ///
 /// The JDK would keep connections and reuse them, even if the other side has closed them in the
 /// meantime. A request on such a connection fails after it was sent, so nobody knows whether it had
@@ -38,8 +39,13 @@ public final class SingleRequest {
   /// @param address `HOST:PORT`
   /// @param path with the query
   /// @throws IllegalArgumentException if others could read the access token on its way
-  public static HttpURLConnection open(String address, String path) throws IOException {
-    TlsIdentity identity = TlsIdentity.ofProcess();
+  public static HttpURLConnection open(String address, ClientCredentials credentials, String path)
+      throws IOException {
+    TlsIdentity identity = credentials.identity();
+    if (identity != null) {
+      // Otherwise the JDK first reads all public authorities, in a quarter of a command's time.
+      HttpsURLConnection.setDefaultSSLSocketFactory(identity.context().getSocketFactory());
+    }
     String scheme = identity == null ? "http://" : "https://";
     HttpURLConnection open =
         (HttpURLConnection)
@@ -51,7 +57,8 @@ public final class SingleRequest {
     open.setUseCaches(false);
     open.setRequestProperty("Connection", "close");
     open.setRequestProperty("User-Agent", "raftctl");
-    Tokens.forHost(open.getURL().getHost().replaceAll("[\\[\\]]", ""))
+    credentials
+        .tokenFor(open.getURL().getHost().replaceAll("[\\[\\]]", ""))
         .ifPresent(token -> open.setRequestProperty("Authorization", "Bearer " + token));
     return open;
   }
@@ -62,9 +69,10 @@ public final class SingleRequest {
   /// applied twice. It never does so for a body of announced length.
   ///
   /// @param bodyBytes the length of the body, which the caller writes
-  public static HttpURLConnection openPost(String address, String path, int bodyBytes)
+  public static HttpURLConnection openPost(
+      String address, ClientCredentials credentials, String path, int bodyBytes)
       throws IOException {
-    HttpURLConnection open = open(address, path);
+    HttpURLConnection open = open(address, credentials, path);
     open.setDoOutput(true);
     open.setFixedLengthStreamingMode(bodyBytes);
     open.setRequestProperty("Content-Type", "application/json");
@@ -86,9 +94,9 @@ public final class SingleRequest {
   /// The behaviour of the node in a failed request, such as "refuses connections".
   ///
   /// @param sent whether the node may have read the request
-  public static String describe(Exception failure, boolean sent) {
+  public static String describe(Exception failure, boolean sent, @Nullable TlsIdentity own) {
     return switch (failure) {
-      case SSLException refusal -> TlsFailure.describe(refusal, TlsIdentity.ofProcess());
+      case SSLException refusal -> TlsFailure.describe(refusal, own);
       case UnknownHostException _ -> "is not a known host";
       case NoRouteToHostException _ -> "cannot be reached";
       case SocketTimeoutException _ -> sent ? "does not answer" : "does not take connections";
@@ -96,9 +104,8 @@ public final class SingleRequest {
       case IOException _ when "Invalid Http response".equals(failure.getMessage()) ->
           "does not speak HTTP";
       // With TLS 1.3, the other side checks the certificate after the handshake has ended here.
-      case IOException _ when TlsIdentity.ofProcess() != null && isClosed(failure) ->
-          "ends the connection; it may not trust "
-              + TlsFailure.ownCertificate(TlsIdentity.ofProcess());
+      case IOException _ when own != null && isClosed(failure) ->
+          "ends the connection; it may not trust " + TlsFailure.ownCertificate(own);
       default -> (sent ? "broke the connection: " : "failed: ") + failure.getMessage();
     };
   }

@@ -14,6 +14,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.lab.script.CommandLine;
 import io.raftctl.lab.script.ShellFaults;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.security.TlsIdentity;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// Runs the commands of raftctl at the prompt, except those that make sense only in a shell and
@@ -84,7 +86,8 @@ final class PromptCommandLine implements CommandLine {
   }
 
   @Override
-  public int run(List<String> words, List<String> endpoints, int slow) {
+  public int run(
+      List<String> words, List<String> endpoints, int slow, @Nullable TlsIdentity certificates) {
     Map<String, String> environment = new TreeMap<>(console.env());
     if (words.stream().noneMatch(word -> word.startsWith("-e") || word.startsWith("--endpoints"))) {
       // The user may have set them for another cluster.
@@ -92,9 +95,9 @@ final class PromptCommandLine implements CommandLine {
     }
     environment.put(Endpoints.PROMPT_VARIABLE, String.join(",", endpoints));
     environment.put(Endpoints.PROMPT_SLOW_VARIABLE, String.valueOf(slow));
-    Console now = console.withEnvironment(environment);
+    Console now = console.withEnvironment(environment).withCertificates(certificates);
     try {
-      return ClientCredentials.separately(() -> new Raftctl(now).run(words).code());
+      return new Raftctl(now).run(words).code();
     } finally {
       console.out().flush();
     }

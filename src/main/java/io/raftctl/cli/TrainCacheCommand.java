@@ -138,15 +138,15 @@ final class TrainCacheCommand extends Subcommand {
     try (NodeServer first = start(settings(data, ports, 0, tls))) {
       String endpoint = String.valueOf(first.address());
       try (NodeServer _ = start(second)) {
-        runCommands(endpoint, data);
+        runCommands(quiet(endpoint, data));
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
         putUnderLoad(both, false, 0, requests);
         putUnderLoad(both, true, 0, requests);
         putUnderLoad(both, true, WATCHERS, Math.ceilDiv(requests, 4));
       }
-      TlsIdentity.useInProcess(identity);
-      try (NodeServer _ = start(second)) {
-        runCommandsOfNodes(endpoint, data);
+      try (NodeServer _ =
+          start(settings(data, ports, 1, new NodeTls(identity, NodeTls.Mode.PREFER)))) {
+        runCommandsOfNodes(endpoint, data, identity);
       }
     }
   }
@@ -184,9 +184,11 @@ final class TrainCacheCommand extends Subcommand {
         _ -> {});
   }
 
-  private static void runCommandsOfNodes(String endpoint, Path data) throws ClusterException {
-    runCommands(endpoint, data);
-    Raftctl raftctl = new Raftctl(quiet(endpoint, data));
+  private static void runCommandsOfNodes(String endpoint, Path data, TlsIdentity identity)
+      throws ClusterException {
+    Console console = quiet(endpoint, data).withCertificates(identity);
+    runCommands(console);
+    Raftctl raftctl = new Raftctl(console);
     // Not one of the typical commands, because its stream needs many classes of a node. In the
     // cache for short commands, they would slow down all others.
     raftctl.run(List.of("submit", "-"));
@@ -210,7 +212,9 @@ final class TrainCacheCommand extends Subcommand {
     try (LocalCluster cluster =
         LocalCluster.start(
             plan, registry, JavaNodeProgram.small(), ClusterCertificates.preparation(tls))) {
-      runCommands(cluster.endpoints().getFirst(), data);
+      runCommands(
+          quiet(cluster.endpoints().getFirst(), data)
+              .withCertificates(cluster.credentials().identity()));
     }
   }
 
@@ -243,8 +247,8 @@ final class TrainCacheCommand extends Subcommand {
     return new NodeId(String.valueOf(index + 1));
   }
 
-  private static void runCommands(String endpoint, Path directory) throws ClusterException {
-    Raftctl raftctl = new Raftctl(quiet(endpoint, directory));
+  private static void runCommands(Console console) throws ClusterException {
+    Raftctl raftctl = new Raftctl(console);
     awaitLeader(raftctl, LEADER_TIME_MAX);
     TYPICAL_COMMANDS.forEach(raftctl::run);
   }

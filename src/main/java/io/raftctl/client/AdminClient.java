@@ -46,6 +46,10 @@ public final class AdminClient {
     this(new ClusterClient(endpoints, timeout));
   }
 
+  public Endpoints endpoints() {
+    return endpoints;
+  }
+
   /// The first conclusive status of the cluster, or else the best one.
   public ClusterStatus status() throws ClusterException {
     return Survey.status(endpoints, cluster.deadline());
@@ -223,7 +227,7 @@ public final class AdminClient {
 
   public Reached reachAt(Address endpoint) throws ClusterException {
     try {
-      return new Reached(endpoint, new NodeClient(endpoint, cluster.deadline()).status());
+      return new Reached(endpoint, endpoints.node(endpoint, cluster.deadline()).status());
     } catch (ClusterException e) {
       throw new ClusterException(
           endpoints.all().contains(endpoint)
@@ -240,7 +244,8 @@ public final class AdminClient {
   public Address furthest(List<Address> avoided) throws ClusterException {
     Deadline deadline = cluster.deadline();
     List<Address> others = endpoints.all().stream().filter(it -> !avoided.contains(it)).toList();
-    Address furthest = Survey.furthest(others, deadline.atMost(LOCATE_MAX));
+    Address furthest =
+        Survey.furthest(others, endpoints.credentials(), deadline.atMost(LOCATE_MAX));
     return furthest == null ? Survey.first(endpoints, _ -> true, deadline) : furthest;
   }
 
@@ -288,7 +293,7 @@ public final class AdminClient {
   /// Committed entries of one node from `from` on, as many as it gives at once; none if nothing is
   /// committed there within `wait`, which is added to the time limit.
   public List<LogEntry> log(Address node, long from, Duration wait) throws ClusterException {
-    return new NodeClient(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
+    return endpoints.node(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
   }
 
   /// The log from an index on. It begins at one node, and continues at any node that the selector
@@ -311,7 +316,7 @@ public final class AdminClient {
   public List<JsonObject> events() throws ClusterException {
     ResumingReader reader = reader(furthest(List.of()), null);
     try {
-      return reader.next(node -> new NodeClient(node, cluster.deadline()).events());
+      return reader.next(node -> endpoints.node(node, cluster.deadline()).events());
     } catch (ClusterException e) {
       throw lacking("does not send events", new ClusterException(endpoints.helped(e.problem())));
     }
@@ -350,7 +355,7 @@ public final class AdminClient {
     Problem last = Problem.unavailable("no node answered in time", "see 'raftctl status'");
     for (Address endpoint : order) {
       try {
-        return new NodeClient(endpoint, deadline).setLinks(blocked, links, time);
+        return endpoints.node(endpoint, deadline).setLinks(blocked, links, time);
       } catch (AttemptException e) {
         boolean isUnknown = e.problem().code() == ErrorCode.INDETERMINATE;
         if (!(isUnknown || e.failure().isTemporary())

@@ -201,7 +201,10 @@ public final class ClusterClient {
             T result =
                 call.to(
                     new NodeClient(
-                        to.node(), new Deadline(limit), new Deadline(retries.deadlineNanos())));
+                        to.node(),
+                        endpoints.credentials(),
+                        new Deadline(limit),
+                        new Deadline(retries.deadlineNanos())));
             answered = isSeries ? to : null;
             return result;
           } catch (AttemptException e) {

@@ -2,8 +2,10 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
+import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Addresses of some nodes of one cluster. One node that answers is enough to find the others.
+/// Addresses of some nodes of one cluster, and the credentials for them. One node that answers is
+/// enough to find the others.
 ///
 /// @param all at least one, in the order in which they are tried
 /// @param source the origin of the addresses, for messages: `-e`, `RAFTCTL_ENDPOINTS`, the name of
@@ -23,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// @param slow the factor by which requests to a local cluster take longer if it was started with
 ///   `--slow`; else 1
 /// @param directory the current directory if no source named an address; otherwise null
-public record Endpoints(List<Address> all, String source, int slow, @Nullable Path directory) {
+public record Endpoints(
+    List<Address> all,
+    String source,
+    int slow,
+    @Nullable Path directory,
+    ClientCredentials credentials) {
   /// The file that a local cluster leaves in its directory while it runs.
   public static final String CLUSTER_FILE = "cluster.json";
 
@@ -54,9 +62,18 @@ public record Endpoints(List<Address> all, String source, int slow, @Nullable Pa
     }
   }
 
-  /// Endpoints of a cluster at the usual speed.
+  /// Endpoints of a cluster at the usual speed, without credentials.
   public Endpoints(List<Address> all, String source) {
-    this(all, source, 1, null);
+    this(all, source, 1, null, ClientCredentials.NONE);
+  }
+
+  public Endpoints with(ClientCredentials other) {
+    return new Endpoints(all, source, slow, directory, other);
+  }
+
+  /// A client of one node of this cluster.
+  public NodeClient node(Address address, Deadline deadline) {
+    return new NodeClient(address, credentials, deadline, deadline);
   }
 
   /// The endpoints of the first source that has some: the option, the prompt, the environment, the
@@ -76,7 +93,8 @@ public record Endpoints(List<Address> all, String source, int slow, @Nullable Pa
     String prompt = env.get(PROMPT_VARIABLE);
     if (prompt != null) {
       int slow = Integer.parseInt(env.getOrDefault(PROMPT_SLOW_VARIABLE, "1"));
-      return new Endpoints(parse(prompt, PROMPT_SOURCE).all(), PROMPT_SOURCE, slow, null);
+      return new Endpoints(
+          parse(prompt, PROMPT_SOURCE).all(), PROMPT_SOURCE, slow, null, ClientCredentials.NONE);
     }
     String variable = env.get(VARIABLE);
     if (variable != null && !variable.isBlank()) {
@@ -89,7 +107,7 @@ public record Endpoints(List<Address> all, String source, int slow, @Nullable Pa
         return found;
       }
     }
-    return new Endpoints(List.of(DEFAULT), DEFAULT_SOURCE, 1, directory);
+    return new Endpoints(List.of(DEFAULT), DEFAULT_SOURCE, 1, directory, ClientCredentials.NONE);
   }
 
   /// The directory of the local cluster whose file named the endpoints; null for another source.
@@ -230,6 +248,8 @@ public record Endpoints(List<Address> all, String source, int slow, @Nullable Pa
       }
     }
     int slow = Math.max(1, cluster.getInt("slow", 1));
-    return all.isEmpty() ? null : new Endpoints(all, file.toString(), slow, null);
+    return all.isEmpty()
+        ? null
+        : new Endpoints(all, file.toString(), slow, null, ClientCredentials.NONE);
   }
 }

@@ -15,6 +15,7 @@ import io.raftctl.api.Json;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
+import io.raftctl.security.ClientCredentials;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param deadline the time by which the node must answer
 /// @param end the time until which a node that has begun to answer a read may go on
-public record NodeClient(Address address, Deadline deadline, Deadline end) {
+public record NodeClient(
+    Address address, ClientCredentials credentials, Deadline deadline, Deadline end) {
   /// The beginning of the answer to a client's request on another port of a node.
   private static final String NO_CLIENT_PORT = "there is no such path; the paths are /";
 
@@ -43,15 +45,16 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
     @Nullable T parse(JsonObject json);
   }
 
-  public NodeClient(Address address, Deadline deadline) {
-    this(address, deadline, deadline);
+  public NodeClient(Address address, ClientCredentials credentials, Deadline deadline) {
+    this(address, credentials, deadline, deadline);
   }
 
   /// @throws ClusterException if no client can use the address, which release 0.1.0 has accepted
   ///   for members
-  public static NodeClient at(String address, Duration timeout) throws ClusterException {
+  public static NodeClient at(String address, ClientCredentials credentials, Duration timeout)
+      throws ClusterException {
     try {
-      return new NodeClient(Address.parseEndpoint(address), Deadline.after(timeout));
+      return new NodeClient(Address.parseEndpoint(address), credentials, Deadline.after(timeout));
     } catch (IllegalArgumentException e) {
       throw ClusterException.unavailable(
           "a node has the unusable address " + address, String.valueOf(e.getMessage()));
@@ -151,7 +154,8 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
     // The JDK resends a GET by itself when a connection breaks, and a clock would jump twice.
     Answered answer =
         route.contains("?")
-            ? answer(Exchange.start(address, route, new byte[0], deadline).await(), true)
+            ? answer(
+                Exchange.start(address, credentials, route, new byte[0], deadline).await(), true)
             : get(route);
     if (answer.status() != 200) {
       String line =
@@ -168,12 +172,12 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
   }
 
   private Answered get(String path) throws AttemptException {
-    return answer(Exchange.start(address, path, null, deadline).await(), false);
+    return answer(Exchange.start(address, credentials, path, null, deadline).await(), false);
   }
 
   /// Sends a request that may safely arrive twice.
   public <T> T read(String path, JsonObject request, Parser<T> parser) throws ClusterException {
-    Exchange exchange = Exchange.start(address, path, bytes(request), end);
+    Exchange exchange = Exchange.start(address, credentials, path, bytes(request), end);
     Exchange.Result result = exchange.await(deadline.remaining());
     if (exchange.isCutShort()) {
       throw ClusterException.unavailable(
@@ -189,21 +193,22 @@ public record NodeClient(Address address, Deadline deadline, Deadline end) {
   /// Sends a request that changes something. Without an answer, it may have been accepted.
   <T> T change(String path, JsonObject request, Parser<T> parser) throws ClusterException {
     return parse(
-        answer(Exchange.start(address, path, bytes(request), deadline).await(), true), parser);
+        answer(Exchange.start(address, credentials, path, bytes(request), deadline).await(), true),
+        parser);
   }
 
   /// Requests an answer that is read while it arrives. The caller closes it.
   public InputStream stream(String path, byte[] body) throws ClusterException {
-    return body(Exchange.stream(address, path, body, deadline).await());
+    return body(Exchange.stream(address, credentials, path, body, deadline).await());
   }
 
   /// A snapshot of the node's state. A state machine may need long for it, and sends nothing
   /// meanwhile. So it has until [#end], as long as the node answers requests for its status.
   InputStream snapshot() throws ClusterException {
     String path = "/v1/snapshot?timeoutMillis=" + Math.max(1, end.remaining().toMillis());
-    Exchange exchange = Exchange.stream(address, path, null, end);
+    Exchange exchange = Exchange.stream(address, credentials, path, null, end);
     while (!exchange.endsWithin(SILENCE_MAX) && !end.isOver()) {
-      if (!Survey.answers(address) && !exchange.result().isDone()) {
+      if (!Survey.answers(address, credentials) && !exchange.result().isDone()) {
         return body(exchange.giveUp(address + " does not answer"));
       }
     }

@@ -8,6 +8,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ final class Survey<T> implements AutoCloseable {
   /// Either the value or the failure is null.
   private record Reply<T>(Address node, @Nullable T value, @Nullable Failure failure) {}
 
+  private final ClientCredentials credentials;
   private final String path;
   private final NodeClient.Parser<T> parser;
   private final Deadline deadline;
@@ -49,14 +51,18 @@ final class Survey<T> implements AutoCloseable {
   private final List<Problem> problems = new ArrayList<>();
   private int pending;
 
-  private Survey(String path, NodeClient.Parser<T> parser, Deadline deadline) {
+  private Survey(
+      ClientCredentials credentials, String path, NodeClient.Parser<T> parser, Deadline deadline) {
+    this.credentials = credentials;
     this.path = path;
     this.parser = parser;
     this.deadline = deadline;
   }
 
-  private static Survey<NodeReport> ofNodes(List<Address> nodes, Deadline deadline) {
-    Survey<NodeReport> survey = new Survey<>("/v1/status", NodeClient::report, deadline);
+  private static Survey<NodeReport> ofNodes(
+      List<Address> nodes, ClientCredentials credentials, Deadline deadline) {
+    Survey<NodeReport> survey =
+        new Survey<>(credentials, "/v1/status", NodeClient::report, deadline);
     nodes.forEach(survey::ask);
     return survey;
   }
@@ -64,7 +70,8 @@ final class Survey<T> implements AutoCloseable {
   /// @param cluster the id of the cluster; empty if it is not known
   static LeaderSearch.Result leader(Endpoints endpoints, String cluster, Deadline deadline) {
     LeaderSearch search = new LeaderSearch(endpoints.all(), cluster);
-    try (var survey = ofNodes(endpoints.all(), deadline.atMost(LeaderSearch.TIME_MAX))) {
+    try (var survey =
+        ofNodes(endpoints.all(), endpoints.credentials(), deadline.atMost(LeaderSearch.TIME_MAX))) {
       Reply<NodeReport> reply;
       while (!search.isOver() && (reply = survey.next(search.waitMax())) != null) {
         if (reply.value != null) {
@@ -80,7 +87,7 @@ final class Survey<T> implements AutoCloseable {
   /// The first endpoint whose node is `wanted`.
   static Address first(Endpoints endpoints, Predicate<NodeReport> wanted, Deadline deadline)
       throws ClusterException {
-    try (var survey = ofNodes(endpoints.all(), deadline)) {
+    try (var survey = ofNodes(endpoints.all(), endpoints.credentials(), deadline)) {
       Reply<NodeReport> reply;
       while ((reply = survey.next(deadline.remaining())) != null) {
         if (reply.value != null && wanted.test(reply.value)) {
@@ -93,11 +100,12 @@ final class Survey<T> implements AutoCloseable {
 
   /// The answering node with the highest commit index, or null. Usually no node has a higher one
   /// than the leader, so the leader's answer shortens the wait for the others.
-  static @Nullable Address furthest(List<Address> nodes, Deadline deadline) {
+  static @Nullable Address furthest(
+      List<Address> nodes, ClientCredentials credentials, Deadline deadline) {
     Address furthest = null;
     long most = -1;
     Duration wait = deadline.remaining();
-    try (var survey = ofNodes(nodes, deadline)) {
+    try (var survey = ofNodes(nodes, credentials, deadline)) {
       Reply<NodeReport> reply;
       while ((reply = survey.next(wait)) != null) {
         if (reply.value != null && reply.value.commitIndex() > most) {
@@ -111,8 +119,8 @@ final class Survey<T> implements AutoCloseable {
   }
 
   /// Whether the node answers one of several requests for its status.
-  static boolean answers(Address node) {
-    try (var survey = ofNodes(List.of(), Deadline.after(FROZEN_AFTER))) {
+  static boolean answers(Address node, ClientCredentials credentials) {
+    try (var survey = ofNodes(List.of(), credentials, Deadline.after(FROZEN_AFTER))) {
       for (int sent = 0; sent < FROZEN_REQUESTS; sent++) {
         survey.ask(node);
         Reply<NodeReport> reply = survey.next(FROZEN_AFTER.dividedBy(FROZEN_REQUESTS));
@@ -133,7 +141,9 @@ final class Survey<T> implements AutoCloseable {
     ClusterStatus best = null;
     Deadline end = deadline;
     List<Address> rest = new ArrayList<>(endpoints.all());
-    try (var survey = new Survey<ClusterStatus>("/v1/cluster", ClusterStatus::of, deadline)) {
+    try (var survey =
+        new Survey<ClusterStatus>(
+            endpoints.credentials(), "/v1/cluster", ClusterStatus::of, deadline)) {
       survey.ask(rest.removeFirst());
       while (survey.pending > 0 && !end.isOver()) {
         boolean isEnough = best != null && isConclusive(best);
@@ -179,7 +189,7 @@ final class Survey<T> implements AutoCloseable {
   }
 
   private void ask(Address node) {
-    Exchange exchange = Exchange.start(node, path, null, deadline);
+    Exchange exchange = Exchange.start(node, credentials, path, null, deadline);
     started.add(exchange);
     pending++;
     var _ = exchange.result().thenAccept(result -> arrivals.add(new Arrival(node, result)));
@@ -199,7 +209,7 @@ final class Survey<T> implements AutoCloseable {
     }
     pending--;
     try {
-      NodeClient node = new NodeClient(arrival.node, deadline);
+      NodeClient node = new NodeClient(arrival.node, credentials, deadline);
       return new Reply<>(
           arrival.node, node.parse(NodeClient.answer(arrival.result, false), parser), null);
     } catch (AttemptException e) {

@@ -5,7 +5,6 @@ import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
-import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -30,6 +29,7 @@ public final class UserLogin {
 
   /// Logs in.
   ///
+  /// @param cluster without a token, because a login must not ask for one itself
   /// @param password is asked for each login
   /// @throws ClusterException if the password is wrong, or no node answers in time
   public UserLogin(Endpoints cluster, String user, Supplier<String> password, Duration timeout)
@@ -58,8 +58,7 @@ public final class UserLogin {
 
   /// Logs in again, and tells whether that has worked.
   public synchronized boolean renew() {
-    // The request for a token must not ask for one itself.
-    return ClientCredentials.separately(() -> logIn(Deadline.after(ATTEMPT_MAX)) == null);
+    return logIn(Deadline.after(ATTEMPT_MAX)) == null;
   }
 
   /// Asks one node after the other.
@@ -69,7 +68,7 @@ public final class UserLogin {
     ClusterException failure = null;
     for (Address node : cluster.all()) {
       try {
-        token = ask(new NodeClient(node, deadline.atMost(ATTEMPT_MAX)));
+        token = ask(cluster.node(node, deadline.atMost(ATTEMPT_MAX)));
         renewal = Deadline.after(RENEWAL);
         return null;
       } catch (ClusterException e) {

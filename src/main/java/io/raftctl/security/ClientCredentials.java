@@ -1,17 +1,21 @@
 package io.raftctl.security;
 
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The certificates and the access token with which connections are opened.
+/// The certificates and the token with which a client or a node opens its connections.
 ///
-/// All threads of a process use the same ones. The exception is a command at a prompt: it may be
-/// for another cluster, while other threads observe the cluster of the prompt. So it has its own.
-public final class ClientCredentials {
+/// @param identity null for connections in plain text
+/// @param token is asked for each connection, and gives null if no token is sent
+/// @param logIn gets a new token, and tells whether it has one
+public record ClientCredentials(
+    @Nullable TlsIdentity identity, Supplier<@Nullable String> token, BooleanSupplier logIn) {
   private static final String AUTHORITIES = "RAFTCTL_TLS_CA";
   private static final String CERTIFICATE = "RAFTCTL_TLS_CERT";
   private static final String KEY = "RAFTCTL_TLS_KEY";
@@ -23,59 +27,59 @@ public final class ClientCredentials {
   public static final List<String> VARIABLES =
       List.of(AUTHORITIES, CERTIFICATE, KEY, TOKEN_FILE, USER, PASSWORD_FILE);
 
-  private static final ClientCredentials OF_PROCESS = new ClientCredentials(null);
+  public static final ClientCredentials NONE = of(null);
 
-  /// A thread inherits them from the thread that starts it.
-  private static final InheritableThreadLocal<ClientCredentials> CURRENT =
-      new InheritableThreadLocal<>() {
-        @Override
-        protected ClientCredentials initialValue() {
-          return OF_PROCESS;
-        }
-      };
-
-  /// Null for connections in plain text.
-  volatile @Nullable TlsIdentity identity;
-
-  /// Gives null if no token is sent.
-  volatile Supplier<@Nullable String> token = () -> null;
-
-  /// Gets a new token, and tells whether it has one.
-  volatile BooleanSupplier logIn = () -> false;
-
-  private ClientCredentials(@Nullable TlsIdentity identity) {
-    this.identity = identity;
+  /// Credentials without a token.
+  public static ClientCredentials of(@Nullable TlsIdentity identity) {
+    return new ClientCredentials(identity, () -> null, () -> false);
   }
 
-  /// The credentials of this thread.
-  static ClientCredentials current() {
-    return CURRENT.get();
+  public ClientCredentials withToken(Supplier<@Nullable String> source) {
+    return new ClientCredentials(identity, source, () -> false);
   }
 
-  /// Runs a command with credentials of its own. It begins with the certificates of the caller and
-  /// without a token. Its changes apply only to its own threads, and end with it.
-  public static <T> T separately(Supplier<T> command) {
-    ClientCredentials outer = CURRENT.get();
-    CURRENT.set(new ClientCredentials(outer.identity));
+  /// Whether others could read an access token on its way to a host. As in etcd, the token of a
+  /// login may travel in plain text.
+  ///
+  /// @param host a name, or an IP address without brackets
+  public boolean isExposedTo(String host) {
+    if (identity != null || isLoopback(host)) {
+      return false;
+    }
+    String sent = token.get();
+    return sent != null && Tokens.isToken(sent);
+  }
+
+  /// The token for a request to a host, if there is one.
+  ///
+  /// @param host a name, or an IP address without brackets
+  /// @throws IllegalArgumentException if others could read the token on its way
+  public Optional<String> tokenFor(String host) {
+    if (isExposedTo(host)) {
+      throw new IllegalArgumentException(
+          "the token would be sent to %s in plain text; use TLS, with --tls-ca".formatted(host));
+    }
+    return Optional.ofNullable(token.get());
+  }
+
+  private static boolean isLoopback(String host) {
     try {
-      return command.get();
-    } finally {
-      CURRENT.set(outer);
+      return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
+    } catch (IllegalArgumentException e) {
+      return false; // A name may resolve to any address.
     }
   }
 
-  /// Makes a child process use the certificates of this thread. The child gets the variable for the
-  /// token only if this thread sends a token.
+  /// Makes a child process use these certificates. The child keeps the variables for a token only
+  /// if there is a token here.
   ///
   /// @param environment the environment of the child, as inherited from this process
-  public static void passTo(Map<String, String> environment) {
-    ClientCredentials own = CURRENT.get();
-    TlsIdentity used = own.identity;
-    TlsFiles files = used == null ? null : used.files();
+  public void passTo(Map<String, String> environment) {
+    TlsFiles files = identity == null ? null : identity.files();
     put(environment, AUTHORITIES, files == null ? null : files.authorities());
     put(environment, CERTIFICATE, files == null ? null : files.certificate());
     put(environment, KEY, files == null ? null : files.key());
-    if (own.token.get() == null) {
+    if (token.get() == null) {
       environment.keySet().removeAll(List.of(TOKEN_FILE, USER, PASSWORD_FILE));
     }
   }

@@ -23,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -79,36 +78,14 @@ public final class TlsIdentity {
     this.context = newContext();
   }
 
-  /// Reads the files, unless this process uses them already: each command at a prompt loads them.
+  /// Reads the files, and reads them again whenever they change.
   ///
   /// @param log receives a line when changed files are in use, or cannot be used
   /// @throws IOException if a file is unusable, with the reason in one line
   public static TlsIdentity load(TlsFiles files, Consumer<String> log) throws IOException {
-    TlsIdentity known = ofProcess();
-    if (known != null && known.files.equals(files)) {
-      return known;
-    }
     TlsIdentity identity = new TlsIdentity(files, log);
     identity.follow();
     return identity;
-  }
-
-  /// The identity of this process for its outgoing connections; null if they are in plain text. A
-  /// command at a prompt may have another one ([ClientCredentials]).
-  public static @Nullable TlsIdentity ofProcess() {
-    return ClientCredentials.current().identity;
-  }
-
-  /// Uses an identity for all connections that this process, or this command at a prompt, opens
-  /// from now on.
-  public static void useInProcess(@Nullable TlsIdentity identity) {
-    if (identity != null) {
-      // Otherwise, the first connection of the JDK reads all public authorities, which takes a
-      // quarter of the time of a command. Each connection then gets the factory of its own
-      // identity.
-      HttpsURLConnection.setDefaultSSLSocketFactory(identity.context().getSocketFactory());
-    }
-    ClientCredentials.current().identity = identity;
   }
 
   private Content read(int version) throws IOException {
@@ -170,7 +147,6 @@ public final class TlsIdentity {
     Thread.ofPlatform()
         .daemon()
         .name("certificates")
-        .inheritInheritableThreadLocals(false)
         .start(
             () -> {
               while (followed.get() != null) {

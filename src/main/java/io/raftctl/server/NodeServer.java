@@ -10,6 +10,7 @@ import io.raftctl.node.events.NodeFeed;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.server.http.HttpPort;
@@ -193,7 +194,9 @@ public final class NodeServer implements AutoCloseable {
             watch,
             program,
             store,
-            () -> attributes);
+            () -> attributes,
+            ClientCredentials.of(settings.outgoing())
+                .withToken(() -> gate.access().users().nodeToken()));
 
     PeerAdmin admin = new PeerAdmin(served, io);
     taken.push(admin::close);
@@ -202,7 +205,9 @@ public final class NodeServer implements AutoCloseable {
     NodeFeed feed = new NodeFeed(settings.id(), faults, clock, programFails);
     LocalEvents events = new LocalEvents(settings.id(), feed, gate, control::dropsPackets, clock);
     LivePage page =
-        new LivePage(pages.live(), new LiveEvents(knownMembers::members, events, clock));
+        new LivePage(
+            pages.live(),
+            new LiveEvents(knownMembers::members, served.credentials(), events, clock));
     HttpPort operatorPort = bindPorts(served, admin, page, peerService(faults, traffic));
     // Not earlier: if this node is started twice, the second process finds its ports in use, and
     // must leave the file of the first one.
@@ -211,7 +216,8 @@ public final class NodeServer implements AutoCloseable {
 
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(settings.clusterOfPeers(), settings.id(), knownMembers.own()),
+            new GrpcTransport.Sender(
+                settings.clusterOfPeers(), settings.id(), knownMembers.own(), settings.outgoing()),
             io,
             faults,
             traffic,
@@ -410,11 +416,6 @@ public final class NodeServer implements AutoCloseable {
 
   public boolean hasPeers() {
     return knownMembers.members().size() > 1;
-  }
-
-  /// The token with which this node sends requests to others; null while Auth is off.
-  public @Nullable String nodeToken() {
-    return gate.access().users().nodeToken();
   }
 
   /// The address at which operators reach the node.

@@ -89,7 +89,7 @@ public final class NodeServices implements AutoCloseable {
             node, served.members(), keys, settings.operationsMax(), settings.requestBytesMax());
     LongSupplier random = () -> ThreadLocalRandom.current().nextLong();
     this.attributes = new KnownAttributes(served, peers, scheme);
-    this.channels = new PeerChannels(io);
+    this.channels = new PeerChannels(io, served.credentials().identity());
     this.commands = new CommandService(node, served.members(), admission, served.program(), random);
     this.admin = new AdminService(served, peers);
     this.members = new MemberService(served, peers, introduced);

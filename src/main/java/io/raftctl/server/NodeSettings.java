@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.admin.ReservedIds;
 import java.nio.file.Path;
@@ -202,5 +203,10 @@ public record NodeSettings(
       }
     }
     return null;
+  }
+
+  /// The certificate that the node shows to other nodes; null if it sends plain text.
+  @Nullable TlsIdentity outgoing() {
+    return tls == null || tls.mode() == NodeTls.Mode.ACCEPT ? null : tls.outgoing();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.api.Exchange.Result;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
@@ -55,7 +56,9 @@ class ExchangeTest {
     try (KeepAliveNode node = new KeepAliveNode()) {
       Deadline deadline = Deadline.after(Duration.ofSeconds(5));
       for (byte[] body : new byte[][] {null, BODY, null, BODY}) {
-        assertThat(Exchange.start(node.endpoint(), "/v1/x", body, deadline).await())
+        assertThat(
+                Exchange.start(node.endpoint(), ClientCredentials.NONE, "/v1/x", body, deadline)
+                    .await())
             .isInstanceOf(Exchange.Answered.class);
       }
       assertThat(node.connections).isEqualTo(4);
@@ -75,18 +78,23 @@ class ExchangeTest {
   /// A node may name a leader on another host.
   @Test
   void tokenIsNotSentInPlainText() throws Exception {
-    Tokens.useInProcess(Tokens.create());
+    ClientCredentials credentials = ClientCredentials.NONE.withToken(Tokens::create);
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
       Address exposed = new Address("0.0.0.0", node.endpoint().port());
-      assertThat(post(exposed, BODY, Duration.ofSeconds(5)))
+      assertThat(
+              Exchange.start(
+                      exposed,
+                      credentials,
+                      "/v1/submit",
+                      BODY,
+                      Deadline.after(Duration.ofSeconds(5)))
+                  .await())
           .isEqualTo(
               failed(
                   ErrorCode.DENIED,
                   exposed + " would get the token in plain text",
                   "use TLS, with --tls-ca"));
       assertThat(node.requests()).isEmpty();
-    } finally {
-      Tokens.useInProcess(null);
     }
   }
 
@@ -115,7 +123,7 @@ class ExchangeTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Address endpoint = new Address("127.0.0.1", server.getLocalPort());
       Deadline deadline = Deadline.after(Duration.ofMinutes(10));
-      Exchange exchange = Exchange.start(endpoint, "/v1/x", null, deadline);
+      Exchange exchange = Exchange.start(endpoint, ClientCredentials.NONE, "/v1/x", null, deadline);
       try (Socket socket = server.accept()) {
         String begun = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{\r\n";
         socket.getOutputStream().write(begun.getBytes(UTF_8));
@@ -180,7 +188,9 @@ class ExchangeTest {
   }
 
   private static Result post(Address endpoint, byte[] body, Duration timeout) {
-    return Exchange.start(endpoint, "/v1/submit", body, Deadline.after(timeout)).await();
+    return Exchange.start(
+            endpoint, ClientCredentials.NONE, "/v1/submit", body, Deadline.after(timeout))
+        .await();
   }
 
   /// Offers to keep connections, as any server of HTTP/1.1 does.

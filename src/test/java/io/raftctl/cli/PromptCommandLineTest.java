@@ -9,7 +9,6 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.security.CertificateAuthority;
-import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,15 +16,11 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +64,7 @@ class PromptCommandLineTest {
   }
 
   private int run(String line, String endpoint) {
-    return prompt.run(List.of(line.split(" ")), List.of(endpoint), 1);
+    return prompt.run(List.of(line.split(" ")), List.of(endpoint), 1, null);
   }
 
   private String said() {
@@ -169,31 +164,12 @@ class PromptCommandLineTest {
         "get k --timeout 100ms -e %s --tls-ca %s --token-file %s"
             .formatted(unreachable, folder.resolve("ca.crt"), token);
     assertThat(run(elsewhere, unreachable)).isEqualTo(ExitCode.UNAVAILABLE.code());
-    assertThat(TlsIdentity.ofProcess()).isNull();
-    assertThat(Tokens.forHost("127.0.0.1")).isEmpty();
-  }
 
-  /// Other threads observe the cluster of the prompt meanwhile.
-  @Test
-  void certificatesAndTokenOfACommandAreNotThoseOfOtherThreads(@TempDir Path folder)
-      throws Exception {
-    CertificateAuthority.create(folder);
-    Path token = Files.writeString(folder.resolve("token"), Tokens.create());
-    try (ServerSocket elsewhere = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ExecutorService monitor = Executors.newSingleThreadExecutor()) {
-      elsewhere.setSoTimeout(30_000); // For a command that does not connect.
-      Future<Boolean> usesNone =
-          monitor.submit(
-              () -> {
-                try (Socket _ = elsewhere.accept()) {
-                  return TlsIdentity.ofProcess() == null && Tokens.forHost("127.0.0.1").isEmpty();
-                }
-              });
-      String line =
-          "get k --timeout 1s -e 127.0.0.1:%d --tls-ca %s --token-file %s"
-              .formatted(elsewhere.getLocalPort(), folder.resolve("ca.crt"), token);
-      assertThat(run(line, unreachable)).isNotZero();
-      assertThat(usesNone.get()).isTrue();
+    try (ScriptedNode plain =
+        ScriptedNode.leader(
+            _ -> new Reply.Json(200, "{\"index\":1,\"term\":1,\"ok\":true,\"reply\":\"OK\"}"))) {
+      // The node speaks plain text, and a token would not be sent to this address.
+      assertThat(run("put k v", "0.0.0.0:" + plain.endpoint().port())).as(said()).isZero();
     }
   }
 
@@ -203,7 +179,9 @@ class PromptCommandLineTest {
         Map.of("RAFTCTL_TLS_CA", "/no/such/authority", "RAFTCTL_TOKEN_FILE", "/no/such/token");
     try (ScriptedNode node = ScriptedNode.leader(_ -> ScriptedNode.done("OK"))) {
       List<String> endpoints = List.of(node.endpoint().toString());
-      assertThat(prompt(other).run(List.of("put", "a", "1"), endpoints, 1)).as(said()).isZero();
+      assertThat(prompt(other).run(List.of("put", "a", "1"), endpoints, 1, null))
+          .as(said())
+          .isZero();
     }
   }
 

@@ -10,6 +10,7 @@ import io.raftctl.api.Exchange;
 import io.raftctl.api.Members;
 import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
+import io.raftctl.security.ClientCredentials;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -74,7 +75,7 @@ class AnswerFuzzTest {
     for (NodeClient.Parser<Object> parser : PARSERS) {
       try {
         Object answer =
-            new NodeClient(HERE, new Deadline(0))
+            new NodeClient(HERE, ClientCredentials.NONE, new Deadline(0))
                 .parse(new Exchange.Answered(status, body), parser);
         if (answer instanceof ClusterStatus cluster) {
           assertThat(cluster.json().getArray("nodes")).hasSameSizeAs(cluster.ids());

@@ -16,6 +16,7 @@ import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
@@ -178,10 +179,10 @@ class ClusterClientTest {
 
   @Test
   void snapshotIsNotRequestedWithATokenInPlainText() throws Exception {
-    Tokens.useInProcess(Tokens.create());
+    ClientCredentials credentials = ClientCredentials.NONE.withToken(Tokens::create);
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
       Address exposed = new Address("0.0.0.0", node.endpoint().port());
-      NodeClient elsewhere = new NodeClient(exposed, Deadline.after(TIMEOUT));
+      NodeClient elsewhere = new NodeClient(exposed, credentials, Deadline.after(TIMEOUT));
       assertThat(problem(elsewhere::snapshot))
           .isEqualTo(
               new Problem(
@@ -189,8 +190,6 @@ class ClusterClientTest {
                   exposed + " would get the token in plain text",
                   "use TLS, with --tls-ca"));
       assertThat(node.requests()).isEmpty();
-    } finally {
-      Tokens.useInProcess(null);
     }
   }
 

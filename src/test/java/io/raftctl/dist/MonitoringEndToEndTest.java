@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Json;
 import io.raftctl.api.SingleRequest;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
@@ -212,7 +213,8 @@ class MonitoringEndToEndTest {
 
   private boolean hasData(String query) throws Exception {
     String path = "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8);
-    try (InputStream answer = SingleRequest.open(address, path).getInputStream()) {
+    try (InputStream answer =
+        SingleRequest.open(address, ClientCredentials.NONE, path).getInputStream()) {
       return !JsonParser.object().from(answer).getObject("data").getArray("result").isEmpty();
     }
   }

@@ -57,7 +57,7 @@ class PortFuzzTest {
   void start() throws Exception {
     server = TestNodes.start(TestServer.alone(folder.resolve("data")), log::add);
     io = new IoThread("fuzz-client");
-    channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()));
+    channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()), null);
     Await.until("the node leads", () -> submit("put canary alive").contains("\"OK\""));
     term = status().getLong("term");
   }

@@ -13,7 +13,7 @@ class ClientCredentialsTest {
     Map<String, String> environment = new TreeMap<>(Map.of("HOME", "/home/ann"));
     ClientCredentials.VARIABLES.forEach(name -> environment.put(name, "other"));
 
-    ClientCredentials.passTo(environment);
+    ClientCredentials.NONE.passTo(environment);
 
     assertThat(environment).containsOnlyKeys("HOME");
   }

@@ -68,7 +68,6 @@ class NodeUsersEndToEndTest {
   void stop() throws Exception {
     nodes.killAll();
     http.shutdownNow();
-    Tokens.useInProcess(null);
   }
 
   /// @param json with single quotes; empty for a GET

@@ -52,18 +52,6 @@ class TlsIdentityTest {
   }
 
   @Test
-  void processReadsItsFilesOnce() throws Exception {
-    TlsIdentity identity = load();
-    assertThat(load()).isNotSameAs(identity);
-    TlsIdentity.useInProcess(identity);
-    try {
-      assertThat(load()).isSameAs(identity);
-    } finally {
-      TlsIdentity.useInProcess(null);
-    }
-  }
-
-  @Test
   void certificateNamesItsHolder() throws Exception {
     X509Certificate certificate = load().certificate();
     assertThat(certificate).isNotNull();

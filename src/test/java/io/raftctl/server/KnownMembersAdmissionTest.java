@@ -50,7 +50,7 @@ class KnownMembersAdmissionTest {
     knownMembers.listening(own);
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender("test", FOUR, own),
+            new GrpcTransport.Sender("test", FOUR, own, null),
             io,
             new LinkFaults(FOUR),
             new MessageCounts(),

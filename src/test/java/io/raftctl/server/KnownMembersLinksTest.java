@@ -40,7 +40,7 @@ class KnownMembersLinksTest {
     knownMembers = new KnownMembers(settings, gate);
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender("test", ONE, at("one", 1)),
+            new GrpcTransport.Sender("test", ONE, at("one", 1), null),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),

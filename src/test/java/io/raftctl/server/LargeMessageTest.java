@@ -28,7 +28,7 @@ class LargeMessageTest {
         IoThread io = new IoThread("peer");
         GrpcTransport peer =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", TWO, NOWHERE),
+                new GrpcTransport.Sender("test", TWO, NOWHERE, null),
                 io,
                 new LinkFaults(TWO),
                 new MessageCounts(),

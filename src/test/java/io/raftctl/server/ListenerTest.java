@@ -14,6 +14,7 @@ import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -27,7 +28,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,11 +46,6 @@ class ListenerTest {
             new TlsFiles(
                 folder.resolve("1.crt"), folder.resolve("1.key"), folder.resolve("ca.crt")),
             _ -> {});
-  }
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
   }
 
   private static EtcdSettings settings(List<Listener> clients, List<Listener> monitoring) {
@@ -77,7 +72,12 @@ class ListenerTest {
   }
 
   private static int status(Address port, String path) throws IOException {
-    return SingleRequest.open(port.toString(), path).getResponseCode();
+    return status(port, null, path);
+  }
+
+  private static int status(Address port, TlsIdentity client, String path) throws IOException {
+    return SingleRequest.open(port.toString(), ClientCredentials.of(client), path)
+        .getResponseCode();
   }
 
   @Test
@@ -103,9 +103,9 @@ class ListenerTest {
       server.led().join();
       assertThat(status(metrics, "/health")).isEqualTo(200);
       assertThat(status(address, "/version")).isEqualTo(200);
-      TlsIdentity.useInProcess(
-          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {}));
-      assertThat(status(address, "/version")).isEqualTo(200);
+      TlsIdentity anonymous =
+          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {});
+      assertThat(status(address, anonymous, "/version")).isEqualTo(200);
     }
   }
 
@@ -133,7 +133,8 @@ class ListenerTest {
 
   private static Status.Code answerToAnotherCluster(Address port) {
     try (IoThread io = new IoThread("test-client")) {
-      ManagedChannel channel = Channels.open(io, new InetSocketAddress(port.host(), port.port()));
+      ManagedChannel channel =
+          Channels.open(io, new InetSocketAddress(port.host(), port.port()), null);
       BlockingClientCall<PeerBatch, Arrived> stream = PeerGrpc.newBlockingV2Stub(channel).deliver();
       StatusException refusal =
           catchThrowableOfType(
@@ -153,12 +154,11 @@ class ListenerTest {
     Listener closed = new Listener(new Address("127.0.0.1", FreePorts.choose()), identity, true);
     try (NodeServer server = start(settings(List.of(open, closed), List.of()))) {
       server.led().join();
-      TlsIdentity.useInProcess(
-          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {}));
-      assertThat(status(open.address(), "/v1/status")).isEqualTo(200);
-      assertThat(status(closed.address(), "/v1/status")).isEqualTo(403);
-      TlsIdentity.useInProcess(identity);
-      assertThat(status(closed.address(), "/v1/status")).isEqualTo(200);
+      TlsIdentity anonymous =
+          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {});
+      assertThat(status(open.address(), anonymous, "/v1/status")).isEqualTo(200);
+      assertThat(status(closed.address(), anonymous, "/v1/status")).isEqualTo(403);
+      assertThat(status(closed.address(), identity, "/v1/status")).isEqualTo(200);
     }
   }
 }

@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
 import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
@@ -137,7 +138,8 @@ class MachineFaultsTest {
     start(true);
     assertThat(json("/clock").getLong("aheadMillis")).isZero();
     assertThat(json("/clock?jumpMillis=20000").getLong("aheadMillis")).isEqualTo(20_000);
-    new MachineFaultsClient("1", String.valueOf(server.http())).jumpClock(Duration.ofSeconds(40));
+    new MachineFaultsClient("1", String.valueOf(server.http()), ClientCredentials.NONE)
+        .jumpClock(Duration.ofSeconds(40));
     assertThat(json("/clock").getLong("aheadMillis")).isEqualTo(60_000);
     assertThat(put().statusCode()).isEqualTo(200);
     assertThat(json("/clock?rate=4").getDouble("rate")).isEqualTo(4);

@@ -146,7 +146,7 @@ class MovedHostTest {
     NodeTls misnamed = tls(authority, List.of("3"), "elsewhere.example.org");
     Queue<String> log = new ConcurrentLinkedQueue<>();
     Queue<String> logOfMoved = new ConcurrentLinkedQueue<>();
-    TlsIdentity.useInProcess(trusted.identity());
+
     try (NodeServer _ =
             TestNodes.start(TestSettings.withTls(settings("1", first), trusted), _ -> {});
         NodeServer _ =
@@ -159,8 +159,6 @@ class MovedHostTest {
       assertThat(log)
           .anyMatch(line -> line.contains("refuses the certificate of node 3"))
           .noneMatch(line -> line.startsWith("no other node reaches"));
-    } finally {
-      TlsIdentity.useInProcess(null);
     }
   }
 

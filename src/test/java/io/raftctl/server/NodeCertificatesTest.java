@@ -8,6 +8,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,11 +41,6 @@ class NodeCertificatesTest {
   @BeforeEach
   void create() throws IOException {
     authority = CertificateAuthority.create(folder);
-  }
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
   }
 
   private TlsIdentity identity(String name) throws IOException {
@@ -88,9 +83,10 @@ class NodeCertificatesTest {
     Instant end = identity.certificate().getNotAfter().toInstant();
     try (TestServer server = new TestServer(settings(identity, TlsVersion.TLS_1_2))) {
       awaitLine(server, "1.crt expires on " + end);
-      TlsIdentity.useInProcess(identity);
       try (InputStream metrics =
-          SingleRequest.open(server.server.http().toString(), "/metrics").getInputStream()) {
+          SingleRequest.open(
+                  server.server.http().toString(), ClientCredentials.of(identity), "/metrics")
+              .getInputStream()) {
         Matcher gauge =
             Pattern.compile("raftctl_certificate_expiry_time_seconds\\{file=.*1.crt\"} (.*)")
                 .matcher(new String(metrics.readAllBytes(), UTF_8));
@@ -131,8 +127,10 @@ class NodeCertificatesTest {
             CertifiedName.of(only("clientAuth,serverAuth").certificate()).isNode("9", "127.0.0.1"))
         .isTrue();
     try (TestServer server = new TestServer(settings(node(100), TlsVersion.TLS_1_2))) {
-      TlsIdentity.useInProcess(client);
-      assertThat(SingleRequest.open(server.address().toString(), "/v1/status").getResponseCode())
+      assertThat(
+              SingleRequest.open(
+                      server.address().toString(), ClientCredentials.of(client), "/v1/status")
+                  .getResponseCode())
           .isEqualTo(200);
     }
   }
@@ -141,9 +139,11 @@ class NodeCertificatesTest {
   void certificateForServersOnlyIsNoClient() throws Exception {
     TlsIdentity client = only("serverAuth");
     try (TestServer server = new TestServer(settings(node(100), TlsVersion.TLS_1_2))) {
-      TlsIdentity.useInProcess(client);
       assertThatThrownBy(
-              () -> SingleRequest.open(server.address().toString(), "/v1/status").getResponseCode())
+              () ->
+                  SingleRequest.open(
+                          server.address().toString(), ClientCredentials.of(client), "/v1/status")
+                      .getResponseCode())
           .isInstanceOf(IOException.class);
       awaitLine(server, "lacks clientAuth");
       assertThat(TlsFailure.ownCertificate(client)).contains("lacks clientAuth");

@@ -14,6 +14,7 @@ import io.raftctl.proto.v1.StatusRequest;
 import io.raftctl.proto.v1.UnblockRequest;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +39,8 @@ class OperatorLogTest {
 
   @TempDir private Path folder;
 
+  private TlsIdentity client;
+
   @BeforeEach
   void issue() throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(folder);
@@ -46,11 +48,6 @@ class OperatorLogTest {
     authority.issue(
         "ann", CertifiedName.ofClient("ann", Set.of(ClientRole.OPERATE, ClientRole.BREAK)), YEAR);
     authority.issue("bob", CertifiedName.ofClient("bob", Set.of(ClientRole.WRITE)), YEAR);
-  }
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
   }
 
   private TlsIdentity identity(String name) throws IOException {
@@ -62,15 +59,17 @@ class OperatorLogTest {
 
   /// A server that this process uses as the given client.
   private TestServer serverFor(String client) throws Exception {
-    TlsIdentity.useInProcess(identity(client));
+    this.client = identity(client);
     return new TestServer(
         TestSettings.withTls(
-            TestServer.settings("1", Map.of()), new NodeTls(identity("1"), NodeTls.Mode.REQUIRE)));
+            TestServer.settings("1", Map.of()), new NodeTls(identity("1"), NodeTls.Mode.REQUIRE)),
+        this.client);
   }
 
-  private static int post(Address server, String path, String json) throws IOException {
+  private int post(Address server, String path, String json) throws IOException {
     byte[] body = json.getBytes(UTF_8);
-    HttpURLConnection open = SingleRequest.openPost(server.toString(), path, body.length);
+    HttpURLConnection open =
+        SingleRequest.openPost(server.toString(), ClientCredentials.of(client), path, body.length);
     try (OutputStream out = open.getOutputStream()) {
       out.write(body);
     }
@@ -97,7 +96,7 @@ class OperatorLogTest {
   @Test
   @LongRun
   void actsThroughTheJsonOfEtcdAreLogged() throws Exception {
-    TlsIdentity.useInProcess(identity("ann"));
+    client = identity("ann");
     NodeSettings settings =
         TestSettings.withTls(
             TestServer.alone(folder.resolve("data")),

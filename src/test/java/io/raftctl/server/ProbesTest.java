@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.ProcessRun.Order;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,11 +27,6 @@ class ProbesTest {
   private static final Path DIST = Path.of(System.getProperty("raftctl.basedir", "."), "dist");
 
   @TempDir private Path folder;
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
-  }
 
   private NodeTls tls() throws IOException {
     CertificateAuthority.create(folder)
@@ -94,10 +89,13 @@ class ProbesTest {
     assertThat(paths).containsOnly("/livez", "/readyz");
     try (TestServer server =
         new TestServer(TestSettings.withTls(TestServer.settings("1", Map.of()), tls()))) {
-      TlsIdentity.useInProcess(
-          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {}));
+      TlsIdentity anonymous =
+          TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {});
       for (String path : paths) {
-        assertThat(SingleRequest.open(server.server.http().toString(), path).getResponseCode())
+        assertThat(
+                SingleRequest.open(
+                        server.server.http().toString(), ClientCredentials.of(anonymous), path)
+                    .getResponseCode())
             .as(path)
             .isEqualTo(200);
       }

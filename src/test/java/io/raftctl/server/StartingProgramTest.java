@@ -77,7 +77,7 @@ class StartingProgramTest {
         };
     try (IoThread io = new IoThread("test-client")) {
       ManagedChannel channel =
-          Channels.open(io, new InetSocketAddress(address.host(), address.port()));
+          Channels.open(io, new InetSocketAddress(address.host(), address.port()), null);
       try {
         CommandRequest.Builder read =
             CommandRequest.newBuilder().setSession(7).setSequence(1).setReadOnly(true);

@@ -6,6 +6,7 @@ import io.raftctl.node.NodeListener;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.security.TlsIdentity;
 import io.raftctl.transport.Transport;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
@@ -37,6 +38,11 @@ public final class TestServer implements AutoCloseable {
   private final ManagedChannel channel;
 
   public TestServer(NodeSettings settings) throws StartException {
+    this(settings, null);
+  }
+
+  /// @param client the certificates of the clients of gRPC; null for plain text
+  public TestServer(NodeSettings settings, @Nullable TlsIdentity client) throws StartException {
     this.node = new EchoNode(settings.id());
     node.members = Configuration.of(settings.members().keySet());
     this.server =
@@ -49,7 +55,8 @@ public final class TestServer implements AutoCloseable {
               return node;
             },
             log::add);
-    this.channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()));
+    this.channel =
+        Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()), client);
   }
 
   /// Settings of node `id` on free ports, with faults on.

@@ -9,7 +9,6 @@ import io.raftctl.cli.Shell;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.UserLogin;
 import io.raftctl.raft.NodeId;
-import io.raftctl.security.ClientCredentials;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
 import io.raftctl.testing.Await;
@@ -184,7 +183,7 @@ class UserPermissionsTest {
             "RAFTCTL_PASSWORD_FILE",
             "-");
     Shell shell = new Shell(InputStream.nullInputStream(), variables, folder).reading("pw\nmore\n");
-    return ClientCredentials.separately(() -> shell.run(command.split(" ")));
+    return shell.run(command.split(" "));
   }
 
   @ParameterizedTest

@@ -13,7 +13,6 @@ import io.raftctl.lab.benchmark.ClusterTimes;
 import io.raftctl.lab.benchmark.CommandTimes;
 import io.raftctl.lab.benchmark.Comparison;
 import io.raftctl.lab.benchmark.Load;
-import io.raftctl.lab.benchmark.LoadResult;
 import io.raftctl.lab.benchmark.LoadRun;
 import io.raftctl.lab.benchmark.TemporaryCluster;
 import io.raftctl.lab.cluster.ClusterRegistry;
@@ -156,17 +155,10 @@ public final class BenchCommand extends Subcommand {
       Comparison pairs =
           Comparison.of(
               runs(5),
-              () -> runInTurn(new LoadRun(load, own), measured, report.console()),
-              () -> runInTurn(new LoadRun(load, null), other, report.console()));
+              () -> new LoadRun(load, own).run(measured, timeout()),
+              () -> new LoadRun(load, null).run(other, timeout()));
       return later(new ComparisonReport(report, to)::print, pairs);
     }
-  }
-
-  /// Logs in first, because a process keeps one login and each cluster needs its own.
-  private LoadResult runInTurn(LoadRun run, Endpoints cluster, Console console)
-      throws ClusterException, InterruptedException {
-    TlsOptions.useEnvironment(console, cluster);
-    return run.run(cluster, timeout());
   }
 
   private CommandTimes command(ClusterLauncher clusters, Console console)
@@ -238,8 +230,7 @@ public final class BenchCommand extends Subcommand {
       return null;
     }
     Endpoints cluster = Options.read(() -> Endpoints.parse(given, option.shortestName()));
-    TlsOptions.useEnvironment(console, cluster);
-    return cluster;
+    return TlsOptions.withEnvironment(console, cluster);
   }
 
   private ClusterLauncher launcher(Bench bench, Console console) throws ClusterException {
@@ -259,7 +250,7 @@ public final class BenchCommand extends Subcommand {
         console.directory().resolve(folder),
         program,
         ClusterRegistry.ofUser(console.env()),
-        false);
+        console.certificates() != null); // As the cluster of the prompt.
   }
 
   private Duration warmUp(Bench bench) {

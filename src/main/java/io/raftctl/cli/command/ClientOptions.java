@@ -7,8 +7,8 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.ClusterCertificates;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.Tokens;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,25 +63,23 @@ public final class ClientOptions {
   }
 
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
-  /// the default address. From now on, the requests of this command use the certificates and the
-  /// access token of these options.
+  /// the default address. They have the certificates and the token of these options.
   public Endpoints endpoints(Console console) throws ClusterException, IOException {
     TlsIdentity identity = tls.identity(console.env(), console.directory(), _ -> {});
-    if (identity != null) {
-      TlsIdentity.useInProcess(identity);
-    }
     Endpoints found =
         Options.read(
             () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));
     Path local = found.localCluster();
     if (identity == null && local != null) {
-      new ClusterCertificates(local).useInProcess();
+      identity = new ClusterCertificates(local).client();
     }
-    token.useInProcess(console, found, timeout(found));
+    Endpoints secured =
+        found.with(ClientCredentials.of(identity != null ? identity : console.certificates()));
+    ClientCredentials credentials = token.credentials(console, secured, timeout(found));
     for (Address endpoint : found.all()) {
-      var _ = Options.read(() -> Tokens.forHost(endpoint.host()));
+      var _ = Options.read(() -> credentials.tokenFor(endpoint.host()));
     }
-    return found;
+    return found.with(credentials);
   }
 
   /// The time limit of the command. The default is longer for a cluster that was started with

@@ -13,7 +13,6 @@ import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
 import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
-import io.raftctl.security.Tokens;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
@@ -45,7 +44,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     } catch (StartException e) {
       throw new ClusterException(e.problem());
     }
-    Tokens.useCurrentInProcess(server::nodeToken);
+
     stopWithProcess(server);
     return new ForegroundNode(settings, report, server);
   }

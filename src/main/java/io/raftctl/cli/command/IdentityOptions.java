@@ -6,6 +6,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
 import io.raftctl.client.UserLogin;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,13 +39,12 @@ public final class IdentityOptions {
     passwordFile = syntax.option("--password-file", "FILE", "File with the password; - as above.");
   }
 
-  /// Sends the token with all requests of this process from now on. Without these options, requests
-  /// have no token, even if an earlier command at the same prompt had one.
+  /// The credentials of the cluster, with the token of these options if they name one.
   ///
   /// @param cluster the nodes at which a user logs in
   /// @throws ClusterException if a file is unusable, or the login fails
-  void useInProcess(Console console, Endpoints cluster, Duration timeout) throws ClusterException {
-    Tokens.useInProcess(null);
+  ClientCredentials credentials(Console console, Endpoints cluster, Duration timeout)
+      throws ClusterException {
     String ofToken = Options.file(file, console.env());
     String name = Options.valueOr(user, console.env().getOrDefault(Options.variable(user), ""));
     String ofPassword = Options.file(passwordFile, console.env());
@@ -57,15 +57,17 @@ public final class IdentityOptions {
           "--user takes only a name", "put the password into a file, and give --password-file");
     }
     if (!ofToken.isEmpty() && user.getValue() == null) {
-      Tokens.useInProcess(token(console, ofToken));
+      String token = token(console, ofToken);
+      return cluster.credentials().withToken(() -> token);
     } else if (name.isEmpty() != ofPassword.isEmpty()) {
       throw ClusterException.usage(
           name.isEmpty() ? "--password-file needs --user" : "--user needs --password-file",
           "give both, or set RAFTCTL_USER and RAFTCTL_PASSWORD_FILE");
     } else if (!name.isEmpty()) {
       UserLogin login = new UserLogin(cluster, name, password(console, ofPassword), timeout);
-      Tokens.useLoginInProcess(login::token, login::renew);
+      return new ClientCredentials(cluster.credentials().identity(), login::token, login::renew);
     }
+    return cluster.credentials();
   }
 
   /// A regular file is read for each login, so that a long command follows a new password.

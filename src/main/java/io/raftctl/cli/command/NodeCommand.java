@@ -7,7 +7,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.security.CertifiedName;
-import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
@@ -53,9 +52,6 @@ public final class NodeCommand extends Subcommand {
     String id = options.id(console.env());
     NodeLog log = options.log(console);
     NodeTls tls = options.tls(console.env(), console.directory(), log::warn);
-    if (tls != null && tls.mode() != NodeTls.Mode.ACCEPT) {
-      TlsIdentity.useInProcess(tls.identity());
-    }
     NodeSettings settings = options.settings(console.env(), console.directory(), tls);
     ExecSettings exec = options.exec(console.env());
     boolean insecure = options.insecure(console.env());

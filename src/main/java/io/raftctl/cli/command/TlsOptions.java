@@ -3,6 +3,7 @@ package io.raftctl.cli.command;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
@@ -54,17 +55,15 @@ public final class TlsOptions {
     }
   }
 
-  /// Uses the identity and the access token that the environment describes, if it describes any.
-  ///
-  /// @param cluster the nodes at which a user logs in
-  public static void useEnvironment(Console console, Endpoints cluster) throws ClusterException {
+  /// The endpoints with the certificates and the token that the environment names. A user logs in.
+  public static Endpoints withEnvironment(Console console, Endpoints cluster)
+      throws ClusterException {
     Syntax unset = new Syntax();
-    TlsIdentity identity =
-        new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
-    if (identity != null) {
-      TlsIdentity.useInProcess(identity);
-    }
-    new IdentityOptions(unset).useInProcess(console, cluster, Duration.ofSeconds(5));
+    TlsIdentity named = new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
+    Endpoints secured =
+        cluster.with(ClientCredentials.of(named != null ? named : console.certificates()));
+    return secured.with(
+        new IdentityOptions(unset).credentials(console, secured, Duration.ofSeconds(5)));
   }
 
   private static @Nullable Path file(OptionSpec option, Map<String, String> env, Path directory)

@@ -5,7 +5,7 @@ import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
-import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -76,11 +76,10 @@ final class FlagSettings {
     EtcdUrl listen = ports.getFirst();
     NodeTls tls =
         files.ofMembers(listen, Stream.concat(advertised.stream(), ports.stream()).toList());
-    if (tls != null) {
-      TlsIdentity.useInProcess(tls.outgoing()); // Also for the request to the members, below.
-    }
+    ClientCredentials credentials = ClientCredentials.of(tls == null ? null : tls.outgoing());
     MemberDirectory folders = new MemberDirectory(new RestoredDirectory(data, logs));
-    InitialMembers member = InitialMembers.of(flags, advertised, listen.isTls(), folders, log);
+    InitialMembers member =
+        InitialMembers.of(flags, advertised, listen.isTls(), credentials, folders, log);
     Path folder = folders.data();
     if (!folder.equals(data) && MemberDirectory.isBegun(data)) {
       log.warn("uses the data in %s, and not the other data in %s".formatted(folder, data));

@@ -13,6 +13,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.FileErrors;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.admin.ReservedIds;
@@ -54,10 +55,15 @@ record InitialMembers(
   /// @throws ClusterException if a flag is wrong, if the data directory is unusable, or if the
   ///   cluster to join does not answer or does not know this node
   static InitialMembers of(
-      FlagValues flags, List<EtcdUrl> own, boolean isTls, MemberDirectory directory, NodeLog log)
+      FlagValues flags,
+      List<EtcdUrl> own,
+      boolean isTls,
+      ClientCredentials credentials,
+      MemberDirectory directory,
+      NodeLog log)
       throws ClusterException {
     try {
-      InitialMembers found = find(flags, own, isTls, directory, log);
+      InitialMembers found = find(flags, own, isTls, credentials, directory, log);
       return flags.isOn("force-new-cluster") ? found.alone(directory, log) : found;
     } catch (SnapshotDamagedException e) {
       throw ClusterException.local(String.valueOf(e.getMessage()), "restore the snapshot again");
@@ -70,7 +76,12 @@ record InitialMembers(
   }
 
   private static InitialMembers find(
-      FlagValues flags, List<EtcdUrl> own, boolean isTls, MemberDirectory directory, NodeLog log)
+      FlagValues flags,
+      List<EtcdUrl> own,
+      boolean isTls,
+      ClientCredentials credentials,
+      MemberDirectory directory,
+      NodeLog log)
       throws ClusterException, IOException {
     List<RestoredDirectory.Member> restored =
         directory.ofEtcd().exists() ? directory.ofEtcd().members() : List.of();
@@ -116,7 +127,7 @@ record InitialMembers(
       directory.requireNoNodesInside();
       found =
           state.equals("existing")
-              ? lookUp(own, listed.urls())
+              ? lookUp(own, listed.urls(), credentials)
               : new InitialMembers(token, listed.id(), listed.peers(), List.of());
     }
     found.write(directory);
@@ -150,8 +161,8 @@ record InitialMembers(
   }
 
   /// Asks the other members for the cluster and for the id that it has given to this node.
-  private static InitialMembers lookUp(List<EtcdUrl> own, List<EtcdUrl> all)
-      throws ClusterException {
+  private static InitialMembers lookUp(
+      List<EtcdUrl> own, List<EtcdUrl> all, ClientCredentials credentials) throws ClusterException {
     List<Address> others =
         all.stream().filter(url -> !url.isAmong(own)).map(EtcdUrl::address).toList();
     if (others.isEmpty()) {
@@ -160,7 +171,8 @@ record InitialMembers(
           "add one, or leave out --initial-cluster-state existing");
     }
     Members members =
-        new AdminClient(new Endpoints(others, "--initial-cluster"), LOOKUP_MAX).members();
+        new AdminClient(new Endpoints(others, "--initial-cluster").with(credentials), LOOKUP_MAX)
+            .members();
     try {
       for (Members.Member member : members.members()) {
         Address address = member.address() == null ? null : Address.parse(member.address());

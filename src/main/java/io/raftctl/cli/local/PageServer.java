@@ -185,7 +185,12 @@ final class PageServer implements Routes, AutoCloseable {
     for (String address : only == null ? unpaused() : List.of(node(only).address())) {
       Deadline deadline = Deadline.after(cluster.description().stretched(ANSWER_MAX));
       Exchange exchange =
-          Exchange.start(Address.parseEndpoint(address), request.path(), body, deadline);
+          Exchange.start(
+              Address.parseEndpoint(address),
+              cluster.credentials(),
+              request.path(),
+              body,
+              deadline);
       switch (exchange.await()) {
         case Exchange.Answered answer when only != null || answer.status() != NOT_LEADER -> {
           return new RouteResponse(answer.status(), "application/json", answer.body());

@@ -44,7 +44,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
   SessionPages(LocalCluster cluster, Console console) {
     this.cluster = cluster;
     this.console = console;
-    this.events = new LiveEvents(this::addresses);
+    this.events = new LiveEvents(this::addresses, cluster.credentials());
   }
 
   private SortedMap<NodeId, Address> addresses() {

@@ -13,7 +13,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterException;
-import io.raftctl.security.TlsIdentity;
+import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -190,12 +190,13 @@ public final class MemberCommand extends Subcommand {
               .findFirst();
       boolean open = code == ErrorCode.UNAVAILABLE || code == ErrorCode.INDETERMINATE;
       throw open && silent.isPresent()
-          ? new ClusterException(notStarted(code, silent.get(), status))
+          ? new ClusterException(notStarted(code, silent.get(), status, cluster.endpoints()))
           : e;
     }
   }
 
-  private static Problem notStarted(ErrorCode code, ClusterStatus.Row node, ClusterStatus status) {
+  private static Problem notStarted(
+      ErrorCode code, ClusterStatus.Row node, ClusterStatus status, Endpoints cluster) {
     String member =
         status.nodes().stream()
             .filter(ClusterStatus.Row::reachable)
@@ -213,7 +214,7 @@ public final class MemberCommand extends Subcommand {
                 node.address(),
                 member,
                 status.cluster(),
-                TlsIdentity.ofProcess() == null
+                cluster.credentials().identity() == null
                     ? ""
                     : " --tls-ca FILE --tls-cert FILE --tls-key FILE"));
   }

@@ -2,12 +2,14 @@ package io.raftctl.cli.terminal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.security.TlsIdentity;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The streams, the environment and the directory of a command.
 ///
@@ -15,6 +17,7 @@ import java.util.Map;
 /// @param out data; buffered, so flush it before a wait
 /// @param err errors and progress
 /// @param wording how messages name other commands
+/// @param certificates for a command that names none: at a prompt, those of its cluster
 public record Console(
     InputStream in,
     String inputName,
@@ -22,14 +25,15 @@ public record Console(
     PrintStream err,
     Map<String, String> env,
     Path directory,
-    Wording wording) {
+    Wording wording,
+    @Nullable TlsIdentity certificates) {
   /// The `in` of commands at a prompt or in a script, which have no standard input.
   public static final InputStream NO_INPUT = new ByteArrayInputStream(new byte[0]);
 
   /// Creates the console of a command that was started in a shell.
   public Console(
       InputStream in, PrintStream out, PrintStream err, Map<String, String> env, Path directory) {
-    this(in, "", out, err, env, directory, Wording.SHELL);
+    this(in, "", out, err, env, directory, Wording.SHELL, null);
   }
 
   /// The streams of this process. Text is always written as UTF-8, whatever the locale is.
@@ -46,22 +50,26 @@ public record Console(
   ///
   /// @param name the name of the input in messages
   public Console reading(InputStream data, String name) {
-    return new Console(data, name, out, err, env, directory, wording);
+    return new Console(data, name, out, err, env, directory, wording, certificates);
   }
 
   /// The same with other streams to write to.
   public Console writing(PrintStream data, PrintStream everythingElse) {
-    return new Console(in, inputName, data, everythingElse, env, directory, wording);
+    return new Console(in, inputName, data, everythingElse, env, directory, wording, certificates);
   }
 
   /// The same with other environment variables.
   public Console withEnvironment(Map<String, String> variables) {
-    return new Console(in, inputName, out, err, variables, directory, wording);
+    return new Console(in, inputName, out, err, variables, directory, wording, certificates);
   }
 
   /// The same with other names for recommended commands.
   public Console wording(Wording other) {
-    return new Console(in, inputName, out, err, env, directory, other);
+    return new Console(in, inputName, out, err, env, directory, other, certificates);
+  }
+
+  public Console withCertificates(@Nullable TlsIdentity other) {
+    return new Console(in, inputName, out, err, env, directory, wording, other);
   }
 
   /// Whether the command has a standard input. Otherwise the argument `-` cannot stand for it.

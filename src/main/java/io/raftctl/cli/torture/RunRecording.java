@@ -41,7 +41,9 @@ final class RunRecording implements AutoCloseable {
 
   /// Returns once the states of the nodes are known, or after [#LAST_EVENTS_MAX].
   RunRecording(Target target) throws InterruptedException {
-    this.recorder = recording.start(new LiveEvents(() -> addresses(target), null, now));
+    this.recorder =
+        recording.start(
+            new LiveEvents(() -> addresses(target), target.endpoints().credentials(), null, now));
     recording.awaitNow(Map.of(), LAST_EVENTS_MAX);
     this.clock = new RunClock();
     this.startMicros = now.getAsLong();

@@ -243,9 +243,12 @@ public final class TortureCommand extends Subcommand {
     String run = Long.toString(System.currentTimeMillis(), 36);
     Endpoints remote = endpoints(endpoints, "-e");
     if (remote != null) {
-      TlsOptions.useEnvironment(console, remote);
+
       return RemoteTarget.connect(
-          new RemoteTarget.Location(remote, endpoints(operators, "--operators"), parent),
+          new RemoteTarget.Location(
+              TlsOptions.withEnvironment(console, remote),
+              endpoints(operators, "--operators"),
+              parent),
           plan.faults(),
           run,
           unhealed -> report.actionFailed(unhealed));

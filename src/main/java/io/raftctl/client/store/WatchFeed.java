@@ -13,13 +13,12 @@ import io.raftctl.api.Refusal;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
+import io.raftctl.client.Endpoints;
 import io.raftctl.client.EtcdRefusal;
 import io.raftctl.client.InterruptibleRead;
-import io.raftctl.client.NodeClient;
 import io.raftctl.client.ResumingReader;
 import io.raftctl.client.store.logic.WatchCursor;
 import io.raftctl.client.store.logic.WatchCursor.Step;
-import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;
 import java.io.BufferedReader;
@@ -46,6 +45,7 @@ public final class WatchFeed implements AutoCloseable {
   public record Changes(List<KeyValue> events, long revision) {}
 
   private final KeyRange keys;
+  private final Endpoints endpoints;
   private final WatchCursor cursor;
   private final ResumingReader reader;
   private @Nullable BufferedReader current;
@@ -55,6 +55,7 @@ public final class WatchFeed implements AutoCloseable {
 
   WatchFeed(ClusterClient cluster, KeyRange keys, long from, boolean skipsCompacted) {
     this.keys = keys;
+    this.endpoints = cluster.endpoints();
     this.cursor = new WatchCursor(from, skipsCompacted, cluster.timeout());
     this.reader = new ResumingReader(null, new AdminClient(cluster)::furthest, cluster.timeout());
   }
@@ -137,7 +138,7 @@ public final class WatchFeed implements AutoCloseable {
     Deadline deadline = Deadline.after(cursor.silenceMax());
     try {
       InputStream replies =
-          new NodeClient(node, deadline).stream("/v3/watch", requests.getBytes(UTF_8));
+          endpoints.node(node, deadline).stream("/v3/watch", requests.getBytes(UTF_8));
       cursor.opened(System.nanoTime());
       return new BufferedReader(new InputStreamReader(replies, UTF_8));
     } catch (ClusterException e) {
@@ -146,7 +147,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// The next reply; null if the node is silent.
-  private static @Nullable JsonObject reply(BufferedReader replies) throws ClusterException {
+  private @Nullable JsonObject reply(BufferedReader replies) throws ClusterException {
     String line;
     try {
       line = InterruptibleRead.run(replies::readLine);
@@ -165,7 +166,9 @@ public final class WatchFeed implements AutoCloseable {
     if (reply.getBoolean("canceled") && Gateway.number(reply, "compact_revision") == 0) {
       String reason = reply.getString("cancel_reason", "the watch was refused");
       Problem refusal = EtcdRefusal.denied(reason);
-      boolean mayRepeat = refusal.refusal() == Refusal.INVALID_LOGIN && Tokens.logInAgain();
+      boolean mayRepeat =
+          refusal.refusal() == Refusal.INVALID_LOGIN
+              && endpoints.credentials().logIn().getAsBoolean();
       throw new ClusterException(mayRepeat ? refusal.withCode(ErrorCode.UNAVAILABLE) : refusal);
     }
     return reply;

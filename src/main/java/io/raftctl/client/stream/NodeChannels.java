@@ -7,7 +7,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.ResourceLeakDetector;
-import io.raftctl.security.Tokens;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetSocketAddress;
 
@@ -25,8 +25,9 @@ public final class NodeChannels {
 
   /// Opens a channel without waiting. The retries and the service discovery of gRPC are switched
   /// off, because the client decides when to call which node.
-  public static ManagedChannel open(InetSocketAddress address, EventLoop loop) {
-    return ChannelBuilders.to(address)
+  public static ManagedChannel open(
+      InetSocketAddress address, ClientCredentials credentials, EventLoop loop) {
+    return ChannelBuilders.to(address, credentials.identity())
         .eventLoopGroup(loop)
         .channelType(NioSocketChannel.class)
         .directExecutor()
@@ -38,12 +39,12 @@ public final class NodeChannels {
         .build();
   }
 
-  /// Adds the access token of this process to each call, if it has one that this host may get.
-  public static ClientInterceptor token(String host) {
+  /// Adds the token to each call, if there is one that this host may get.
+  public static ClientInterceptor token(String host, ClientCredentials credentials) {
     Metadata headers = new Metadata();
     Metadata.Key<String> authorization =
         Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    Tokens.forHost(host).ifPresent(token -> headers.put(authorization, "Bearer " + token));
+    credentials.tokenFor(host).ifPresent(token -> headers.put(authorization, "Bearer " + token));
     return MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 }

@@ -442,7 +442,9 @@ public final class StreamClient implements AutoCloseable {
     }
     timeouts.connects(System.nanoTime());
     reason = leader.node() + " did not answer in time";
-    connection = new StreamConnection(leader.node(), address, loop, listener);
+    connection =
+        new StreamConnection(
+            leader.node(), address, cluster.endpoints().credentials(), loop, listener);
     connection.open();
   }
 

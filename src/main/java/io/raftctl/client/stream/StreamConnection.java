@@ -15,6 +15,7 @@ import io.raftctl.api.Problem;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
 import io.raftctl.proto.v1.OutcomeBatch;
+import io.raftctl.security.ClientCredentials;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ final class StreamConnection {
 
   private final Address node;
   private final InetSocketAddress address;
+  private final ClientCredentials credentials;
   private final EventLoop loop;
   private final Listener listener;
   private final ManagedChannel channel;
@@ -55,17 +57,23 @@ final class StreamConnection {
   private long setUpNanos = -1;
 
   /// @param address the resolved address of the node
-  StreamConnection(Address node, InetSocketAddress address, EventLoop loop, Listener listener) {
+  StreamConnection(
+      Address node,
+      InetSocketAddress address,
+      ClientCredentials credentials,
+      EventLoop loop,
+      Listener listener) {
     this.node = node;
     this.address = address;
+    this.credentials = credentials;
     this.loop = loop;
     this.listener = listener;
-    channel = NodeChannels.open(address, loop);
+    channel = NodeChannels.open(address, credentials, loop);
   }
 
   void open() {
     String host = address.getAddress().getHostAddress();
-    Problem exposure = Exchange.exposure(host, node);
+    Problem exposure = Exchange.exposure(host, node, credentials);
     if (exposure != null) {
       refused(exposure);
       return;
@@ -73,7 +81,7 @@ final class StreamConnection {
     openedNanos = System.nanoTime();
     var _ =
         ClientGrpc.newStub(channel)
-            .withInterceptors(NodeChannels.token(host))
+            .withInterceptors(NodeChannels.token(host, credentials))
             .submit(new Observer());
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -66,7 +65,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
         Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments)).toList();
     ProcessBuilder builder =
         new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
-    ClientCredentials.passTo(builder.environment());
+    endpoints.credentials().passTo(builder.environment());
     builder.environment().put(Endpoints.VARIABLE, endpoints.toString());
     try {
       long start = System.nanoTime();

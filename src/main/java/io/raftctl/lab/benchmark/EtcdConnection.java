@@ -25,6 +25,7 @@ import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.StatusResponse;
+import io.raftctl.security.ClientCredentials;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -47,14 +48,15 @@ final class EtcdConnection implements Connection, AutoCloseable {
   private final ManagedChannel open;
   private final Channel channel;
 
-  EtcdConnection(Address node, Load load, Duration timeout) {
+  EtcdConnection(Address node, ClientCredentials credentials, Load load, Duration timeout) {
     this.node = node;
     this.load = load;
     this.timeout = timeout;
     var threads = new DefaultThreadFactory("etcd client", true);
     this.loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory()).next();
-    this.open = NodeChannels.open(new InetSocketAddress(node.host(), node.port()), loop);
-    this.channel = ClientInterceptors.intercept(open, NodeChannels.token(node.host()));
+    this.open =
+        NodeChannels.open(new InetSocketAddress(node.host(), node.port()), credentials, loop);
+    this.channel = ClientInterceptors.intercept(open, NodeChannels.token(node.host(), credentials));
   }
 
   Channel channel() {

@@ -72,12 +72,14 @@ public final class LoadRun {
     List<EtcdConnection> all = new ArrayList<>();
     try {
       for (int i = 0; i < load.connections(); i++) {
-        all.add(new EtcdConnection(nodes.get(i % nodes.size()), load, timeout));
+        all.add(
+            new EtcdConnection(
+                nodes.get(i % nodes.size()), endpoints.credentials(), load, timeout));
       }
       List<Connection> connections = List.copyOf(all);
       writeOnce(connections.getFirst());
       if (load.watchers() > 0) {
-        all.add(new EtcdConnection(nodes.getFirst(), load, timeout));
+        all.add(new EtcdConnection(nodes.getFirst(), endpoints.credentials(), load, timeout));
         new Watchers(all.getLast(), progress, events).create(load.watchers(), timeout);
       }
       return over(connections);
@@ -95,7 +97,8 @@ public final class LoadRun {
     List<Address> nodes = new ArrayList<>();
     do {
       for (Address node : endpoints.all()) {
-        try (EtcdConnection connection = new EtcdConnection(node, load, timeout)) {
+        try (EtcdConnection connection =
+            new EtcdConnection(node, endpoints.credentials(), load, timeout)) {
           try {
             StatusResponse status = connection.status();
             boolean leads = status.getLeader() == status.getHeader().getMemberId();

@@ -21,7 +21,7 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
   private static final Duration SETTLED_TIMEOUT = Duration.ofSeconds(30);
 
   public Endpoints endpoints() {
-    return Endpoints.parse(String.join(",", cluster.endpoints()), "bench");
+    return cluster.endpoints("bench");
   }
 
   /// The processor time of each node since its start, by node id.

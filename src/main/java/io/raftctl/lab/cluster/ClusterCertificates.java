@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The certificates of a local cluster that uses TLS. They are in the folder `tls` of its
 /// directory, with their authority.
@@ -103,38 +104,15 @@ public final class ClusterCertificates {
     return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
   }
 
-  private void copyFrom(TlsFiles other) throws ClusterException {
+  /// The identity of the cluster's client; null if the cluster uses plain text.
+  public @Nullable TlsIdentity client() throws ClusterException {
+    TlsFiles files = new TlsFiles(file(CLIENT, "crt"), file(CLIENT, "key"), authority());
     try {
-      Files.createDirectories(folder);
-      for (String name : List.of(CertificateAuthority.NAME, CLIENT)) {
-        for (String ending : List.of("key", "crt")) {
-          Path theirs = other.authorities().resolveSibling(name + "." + ending);
-          Files.copy(theirs, file(name, ending));
-        }
-      }
+      return exist() ? TlsIdentity.load(files, _ -> {}) : null;
     } catch (IOException e) {
-      throw FileErrors.failed("cannot copy certificates", e);
-    }
-  }
-
-  /// Makes this process use TLS for its connections to the cluster, if the cluster uses TLS.
-  ///
-  /// A process has one identity. If it already uses TLS for another local cluster, and this cluster
-  /// has no certificates, this cluster gets copies of the other's, and the identity stays the same.
-  /// An example is `bench` at the prompt of a cluster with TLS.
-  public void useInProcess() throws ClusterException {
-    TlsIdentity other = TlsIdentity.ofProcess();
-    if (exist()) {
-      TlsFiles files = new TlsFiles(file(CLIENT, "crt"), file(CLIENT, "key"), authority());
-      try {
-        TlsIdentity.useInProcess(TlsIdentity.load(files, _ -> {}));
-      } catch (IOException e) {
-        throw ClusterException.local(
-            String.valueOf(e.getMessage()),
-            "restore the files in " + folder + ", or make the cluster again");
-      }
-    } else if (other != null) {
-      copyFrom(other.files());
+      throw ClusterException.local(
+          String.valueOf(e.getMessage()),
+          "restore the files in " + folder + ", or make the cluster again");
     }
   }
 }

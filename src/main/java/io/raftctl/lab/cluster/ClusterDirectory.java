@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.security.Tokens;
+import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -103,12 +103,9 @@ public record ClusterDirectory(Path path) {
     return path.resolve("node-" + node);
   }
 
-  /// Lets this process, which runs the nodes, control them also while Auth is on. A token that the
-  /// user has given stays.
-  void useNodeToken() {
-    if (!Tokens.isUsed()) {
-      Tokens.useCurrentInProcess(this::nodeToken);
-    }
+  /// The credentials of the process that runs the nodes. It can control them also while Auth is on.
+  public ClientCredentials credentials() throws ClusterException {
+    return ClientCredentials.of(new ClusterCertificates(path).client()).withToken(this::nodeToken);
   }
 
   private @Nullable String nodeToken() {

@@ -4,9 +4,9 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.NodeClient;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,18 +51,18 @@ public final class ClusterLinks {
 
   ClusterLinks(LocalCluster cluster) {
     nodes = () -> cluster.nodes().stream().map(it -> new Node(it.id(), it.address(), it)).toList();
-    probe = new NodeProbe(Duration.ofSeconds(2));
+    probe = new NodeProbe(Duration.ofSeconds(2), cluster.credentials());
     ownCuts = null;
   }
 
   /// The links of a remote cluster. Others may cut links there too, and [#heal] leaves those cut.
   ///
   /// @param addresses the client addresses of the nodes, by id
-  public ClusterLinks(SortedMap<String, String> addresses) {
+  public ClusterLinks(SortedMap<String, String> addresses, ClientCredentials credentials) {
     List<Node> remote = new ArrayList<>();
     addresses.forEach((id, address) -> remote.add(new Node(id, address, null)));
     nodes = () -> remote;
-    probe = NodeProbe.FAR;
+    probe = NodeProbe.far(credentials);
     ownCuts = new CopyOnWriteArraySet<>();
   }
 
@@ -145,7 +145,7 @@ public final class ClusterLinks {
 
   private void delay(Node node, Duration by, @Nullable Duration time) throws ClusterException {
     try {
-      NodeClient.at(node.address, probe.timeout()).delay(by, time);
+      probe.at(node.address).delay(by, time);
     } catch (ClusterException e) {
       if (e.problem().code() != ErrorCode.NOT_FOUND) {
         throw e;

@@ -1,6 +1,7 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.security.ClientCredentials;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -102,14 +103,16 @@ final class ClusterStart {
       }
       throw e;
     }
+    ClientCredentials credentials;
     try {
       prepare(description);
+      credentials = plan.directory().credentials();
     } catch (ClusterException e) {
       undo(claim, earlier, made);
       throw e;
     }
     try {
-      return running(claim, description);
+      return running(claim, description, credentials);
     } catch (ClusterException e) {
       plan.directory().restore(earlier);
       throw e;
@@ -120,8 +123,6 @@ final class ClusterStart {
   private void prepare(ClusterDescription description) throws ClusterException {
     preparation.prepare(description);
     plan.directory().clearFaults();
-    new ClusterCertificates(description.directory()).useInProcess();
-    plan.directory().useNodeToken();
     List<String> program = plan.directory().programOptions();
     if (!program.isEmpty()) {
       ProgramTrial.require(program.get(1), plan.directory().path());
@@ -156,11 +157,12 @@ final class ClusterStart {
 
   /// Starts the nodes. If another program took a port after the check and before the start, this
   /// tries other ports.
-  private LocalCluster running(ClusterClaim claim, ClusterDescription first)
+  private LocalCluster running(
+      ClusterClaim claim, ClusterDescription first, ClientCredentials credentials)
       throws ClusterException {
     ClusterDescription description = first;
     for (int attempt = 1; ; attempt++) {
-      LocalCluster cluster = new LocalCluster(description, registry, program, true);
+      LocalCluster cluster = new LocalCluster(description, registry, program, credentials, true);
       try {
         cluster.startAll();
         return cluster;

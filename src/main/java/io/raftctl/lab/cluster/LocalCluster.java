@@ -9,6 +9,7 @@ import io.raftctl.client.ReadReply;
 import io.raftctl.lab.cluster.observed.ClusterWatch;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
+import io.raftctl.security.ClientCredentials;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class LocalCluster implements AutoCloseable {
   public static final String HOST = "127.0.0.1";
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
-  private static final NodeProbe NEAR = new NodeProbe(Duration.ofSeconds(1));
+
   private static final Duration SUPERVISOR_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(2);
@@ -43,8 +44,9 @@ public final class LocalCluster implements AutoCloseable {
   private final ClusterRegistry registry;
   private final NodeProgram program;
   private final boolean supervising;
-  private final ClusterWatch watch = new ClusterWatch(NEAR);
-  private final ClusterLinks links = new ClusterLinks(this);
+  private final NodeProbe near;
+  private final ClusterWatch watch;
+  private final ClusterLinks links;
   private final ListedNodes listed;
   private final ClusterMembers members;
   private final TimedFaults timedFaults;
@@ -58,11 +60,15 @@ public final class LocalCluster implements AutoCloseable {
       ClusterDescription description,
       ClusterRegistry registry,
       NodeProgram program,
+      ClientCredentials credentials,
       boolean supervising) {
     this.directory = ClusterDirectory.of(description.directory());
     this.registry = registry;
     this.program = program;
     this.supervising = supervising;
+    this.near = new NodeProbe(Duration.ofSeconds(1), credentials);
+    this.watch = new ClusterWatch(near);
+    this.links = new ClusterLinks(this);
     boolean detached = description.detached();
     this.listed = new ListedNodes(description, registry, node -> process(node, detached));
     this.members = new ClusterMembers(this, directory);
@@ -84,7 +90,8 @@ public final class LocalCluster implements AutoCloseable {
           words.addAll(new ClusterCertificates(directory.path()).options(node.id()));
           return words;
         };
-    return new NodeProcess(node, directory, command, detached, this::onUnexpectedEnd);
+    return new NodeProcess(
+        node, directory, credentials(), command, detached, this::onUnexpectedEnd);
   }
 
   /// Prepares the directory of a cluster before its nodes start.
@@ -115,9 +122,8 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster attach(
       ClusterDescription description, ClusterRegistry registry, NodeProgram program)
       throws ClusterException {
-    new ClusterCertificates(description.directory()).useInProcess();
-    ClusterDirectory.of(description.directory()).useNodeToken();
-    return new LocalCluster(description, registry, program, false);
+    ClientCredentials credentials = ClusterDirectory.of(description.directory()).credentials();
+    return new LocalCluster(description, registry, program, credentials, false);
   }
 
   /// Ends a running cluster of any process. Its data stay, unless it is ephemeral.
@@ -184,6 +190,18 @@ public final class LocalCluster implements AutoCloseable {
         .toList();
   }
 
+  /// The same addresses with the [#credentials].
+  ///
+  /// @param source as in [Endpoints]
+  public Endpoints endpoints(String source) {
+    return Endpoints.parse(endpoints(), source).with(credentials());
+  }
+
+  /// The credentials with which this process controls the nodes.
+  public ClientCredentials credentials() {
+    return near.credentials();
+  }
+
   /// Calls `listener` for each process that ends without a request from this session.
   public void onUnexpectedEndOfNode(BiConsumer<NodeProcess, OptionalInt> listener) {
     endListener = listener;
@@ -238,8 +256,7 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @param usual the time limit of its requests at the usual speed
   AdminClient client(Duration usual) {
-    Endpoints endpoints = Endpoints.parse(String.join(",", endpoints()), "prompt");
-    return new AdminClient(endpoints, description().stretched(usual));
+    return new AdminClient(endpoints("prompt"), description().stretched(usual));
   }
 
   /// Starts a node, and returns once it serves. Returns false if it was running, for example
@@ -302,7 +319,7 @@ public final class LocalCluster implements AutoCloseable {
   /// The keys that start with `prefix`, read from the leader; empty if it does not answer soon.
   public List<String> keys(String leader, String prefix) {
     return node(leader)
-        .flatMap(node -> NEAR.ask(node.address(), it -> it.query("keys " + prefix, "linearizable")))
+        .flatMap(node -> near.ask(node.address(), it -> it.query("keys " + prefix, "linearizable")))
         .filter(ReadReply::ok)
         .map(ReadReply::reply)
         .map(reply -> reply.lines().toList())

@@ -4,8 +4,8 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
-import io.raftctl.client.NodeClient;
 import io.raftctl.lab.cluster.observed.NodeProbe;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Optional;
 ///
 /// @param id the id of the node
 /// @param http its port for operators
-public record MachineFaultsClient(String id, String http) {
+public record MachineFaultsClient(String id, String http, ClientCredentials credentials) {
   /// Nodes refuse a longer jump of their clock.
   public static final Duration JUMP_MAX = Duration.ofDays(1);
 
@@ -63,7 +63,7 @@ public record MachineFaultsClient(String id, String http) {
     boolean healed = true;
     for (String route : new String[] {"/disk?heal=true", "/clock?heal=true"}) {
       try {
-        operate(http, route);
+        operate(route);
       } catch (ClusterException e) {
         healed = false;
       }
@@ -81,8 +81,8 @@ public record MachineFaultsClient(String id, String http) {
   /// The effects so far, or nothing if the node does not answer.
   public Optional<FaultEffects> effects() {
     try {
-      JsonObject disk = operate(http, "/disk");
-      JsonObject clock = operate(http, "/clock");
+      JsonObject disk = operate("/disk");
+      JsonObject clock = operate("/clock");
       return Optional.of(
           new FaultEffects(
               disk.getLong("syncsFailed"),
@@ -114,14 +114,13 @@ public record MachineFaultsClient(String id, String http) {
     return String.join(", ", words);
   }
 
-  /// Calls a route of a node's port for operators.
-  public static JsonObject operate(String http, String route) throws ClusterException {
-    return NodeClient.at(http, NodeProbe.FAR.timeout()).operate(route);
+  private JsonObject operate(String route) throws ClusterException {
+    return NodeProbe.far(credentials).at(http).operate(route);
   }
 
   private JsonObject ask(String route) throws ClusterException {
     try {
-      return operate(http, route);
+      return operate(route);
     } catch (ClusterException e) {
       String request = "the request " + route + " to node " + id;
       throw e.problem().code() == ErrorCode.INDETERMINATE

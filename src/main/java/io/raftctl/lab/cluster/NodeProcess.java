@@ -4,6 +4,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.security.ClientCredentials;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -133,6 +134,7 @@ public final class NodeProcess {
 
   private final NodeDescription node;
   private final ClusterDirectory directory;
+  private final ClientCredentials credentials;
   private final Command command;
   private final boolean detached;
   private final BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd;
@@ -145,11 +147,13 @@ public final class NodeProcess {
   NodeProcess(
       NodeDescription node,
       ClusterDirectory directory,
+      ClientCredentials credentials,
       Command command,
       boolean detached,
       BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd) {
     this.node = node;
     this.directory = directory;
+    this.credentials = credentials;
     this.command = command;
     this.detached = detached;
     this.onUnexpectedEnd = onUnexpectedEnd;
@@ -162,7 +166,7 @@ public final class NodeProcess {
 
   /// Injects faults into the node's disk and clock.
   public MachineFaultsClient machine() {
-    return new MachineFaultsClient(node.id(), node.http());
+    return new MachineFaultsClient(node.id(), node.http(), credentials);
   }
 
   public String address() {

@@ -1,7 +1,9 @@
 package io.raftctl.lab.script;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.security.TlsIdentity;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The commands of the command line. The package `cli` implements this interface, because `script`
 /// never imports `cli`.
@@ -29,7 +31,8 @@ public interface CommandLine {
   /// @param words the command's name and its arguments
   /// @param endpoints the nodes to ask if the arguments name none, the leader first
   /// @param slow the factor by which the cluster is slower than usual
-  int run(List<String> words, List<String> endpoints, int slow);
+  /// @param certificates those of the cluster's client; null for plain text
+  int run(List<String> words, List<String> endpoints, int slow, @Nullable TlsIdentity certificates);
 
   /// Refuses a command whose options or arguments cannot be parsed. It does not run it.
   void check(List<String> words) throws ClusterException;

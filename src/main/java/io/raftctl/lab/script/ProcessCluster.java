@@ -93,7 +93,9 @@ public record ProcessCluster(
     words.addFirst(line.verb());
     String at = line.at();
     List<String> endpoints = at == null ? local.endpoints() : List.of(node(at).address());
-    int exitCode = commandLine.run(words, endpoints, local.description().slow());
+    int exitCode =
+        commandLine.run(
+            words, endpoints, local.description().slow(), local.credentials().identity());
     if (line.verb().equals("member") && exitCode == 0) {
       // Nodes that were removed leave the local cluster, too.
       local.members().dropRemoved(MEMBERS_WAIT_MAX);

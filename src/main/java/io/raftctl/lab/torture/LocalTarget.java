@@ -35,7 +35,7 @@ abstract class LocalTarget implements Target {
 
   @Override
   public Endpoints endpoints() {
-    return Endpoints.parse(String.join(",", cluster.endpoints()), "torture");
+    return cluster.endpoints("torture");
   }
 
   @Override

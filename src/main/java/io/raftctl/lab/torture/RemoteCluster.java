@@ -14,6 +14,7 @@ import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.cluster.Polling;
 import io.raftctl.lab.cluster.observed.ClusterWatch;
 import io.raftctl.lab.cluster.observed.NodeProbe;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,9 +29,12 @@ final class RemoteCluster {
 
   private final Members members;
   private final SortedMap<String, String> addresses;
-  private final ClusterWatch watch = new ClusterWatch(NodeProbe.FAR);
+  private final NodeProbe probe;
+  private final ClusterWatch watch;
 
-  private RemoteCluster(Members members, SortedMap<String, String> addresses) {
+  private RemoteCluster(Members members, SortedMap<String, String> addresses, NodeProbe probe) {
+    this.probe = probe;
+    this.watch = new ClusterWatch(probe);
     this.members = members;
     this.addresses = addresses;
   }
@@ -38,6 +42,7 @@ final class RemoteCluster {
   /// Finds all members. An address from the user replaces the address that the cluster has for the
   /// same node, since the user knows which addresses this machine can reach.
   static RemoteCluster find(Endpoints given) throws ClusterException {
+    NodeProbe probe = NodeProbe.far(given.credentials());
     Members members = new AdminClient(given, TIMEOUT).members();
     SortedMap<String, String> addresses = new TreeMap<>();
     for (Members.Member member : members.members()) {
@@ -53,24 +58,25 @@ final class RemoteCluster {
     for (Address endpoint : given.all()) {
       String address = endpoint.toString();
       String cluster =
-          NodeProbe.FAR
-              .ask(address, NodeClient::members)
-              .map(Members::cluster)
-              .orElse(members.cluster());
+          probe.ask(address, NodeClient::members).map(Members::cluster).orElse(members.cluster());
       if (!cluster.equals(members.cluster())) {
         throw ClusterException.usage(
             "the addresses of -e belong to two clusters, %s and %s"
                 .formatted(members.cluster(), cluster),
             "give the addresses of one cluster only");
       }
-      Optional<String> id = NodeProbe.FAR.status(address).map(NodeReport::id);
+      Optional<String> id = probe.status(address).map(NodeReport::id);
       id.filter(it -> members.member(it).isPresent()).ifPresent(it -> addresses.put(it, address));
     }
-    return new RemoteCluster(members, addresses);
+    return new RemoteCluster(members, addresses, probe);
   }
 
   SortedMap<String, String> addresses() {
     return addresses;
+  }
+
+  ClientCredentials credentials() {
+    return probe.credentials();
   }
 
   List<String> voters() {
@@ -99,9 +105,7 @@ final class RemoteCluster {
   private void requireHealthy(String id) throws ClusterException {
     String address = addresses.get(id);
     Optional<NodeReport> answer =
-        address == null
-            ? Optional.empty()
-            : NodeProbe.FAR.status(address).filter(it -> it.id().equals(id));
+        address == null ? Optional.empty() : probe.status(address).filter(it -> it.id().equals(id));
     if (address == null || answer.isEmpty()) {
       throw ClusterException.unavailable(
           "node %s does not answer%s".formatted(id, address == null ? "" : " at " + address),
@@ -134,7 +138,8 @@ final class RemoteCluster {
     for (int i = 0; i < voters.size() && voters.size() > 1; i++) {
       String id = voters.get(i);
       String other = voters.get((i + 1) % voters.size());
-      Endpoints node = Endpoints.parse(Objects.requireNonNull(addresses.get(id), id), "-e");
+      Endpoints node =
+          Endpoints.parse(Objects.requireNonNull(addresses.get(id), id), "-e").with(credentials());
       BlockedLinks _ = new AdminClient(node, TIMEOUT).setLink(id, other, false, null);
     }
   }
@@ -146,7 +151,7 @@ final class RemoteCluster {
     SortedMap<String, MachineFaultsClient> machines = new TreeMap<>();
     for (Address endpoint : operators.all()) {
       String http = endpoint.toString();
-      MachineFaultsClient machine = new MachineFaultsClient(idAt(http), http);
+      MachineFaultsClient machine = new MachineFaultsClient(idAt(http), http, credentials());
       String faults = machine.faultsInForce();
       if (!faults.isEmpty()) {
         throw ClusterException.unavailable(
@@ -168,7 +173,7 @@ final class RemoteCluster {
   private String idAt(String http) throws ClusterException {
     JsonObject status;
     try {
-      status = MachineFaultsClient.operate(http, "/status");
+      status = probe.at(http).operate("/status");
     } catch (ClusterException e) {
       throw ClusterException.unavailable(
           "no operator port answers at %s: %s".formatted(http, e.problem().message()),

@@ -54,10 +54,14 @@ public final class RemoteTarget implements Target {
       Consumer<ClusterException> unhealed) {
     this.cluster = cluster;
     this.machines = machines;
-    this.endpoints = Endpoints.parse(String.join(",", cluster.addresses().values()), "torture");
+    this.endpoints =
+        Endpoints.parse(String.join(",", cluster.addresses().values()), "torture")
+            .with(cluster.credentials());
     this.run = run;
     this.folder = folder;
-    this.links = new RepeatedLinks(new ClusterLinks(cluster.addresses()), Repeater.USUAL);
+    this.links =
+        new RepeatedLinks(
+            new ClusterLinks(cluster.addresses(), cluster.credentials()), Repeater.USUAL);
     this.cleanup = new Cleanup(this::heal, unhealed);
   }
 

@@ -66,9 +66,9 @@ public final class NettyTls {
     }
   }
 
-  /// Makes the channel use TLS if this process has an identity, and plain text otherwise.
-  public static NettyChannelBuilder secure(NettyChannelBuilder channel) {
-    TlsIdentity identity = TlsIdentity.ofProcess();
+  /// Makes the channel use TLS if there is an identity, and plain text otherwise.
+  public static NettyChannelBuilder secure(
+      NettyChannelBuilder channel, @Nullable TlsIdentity identity) {
     if (identity == null) {
       return channel.usePlaintext();
     }

@@ -55,7 +55,7 @@ public final class PeerAdmin implements Peers, AutoCloseable {
 
   public PeerAdmin(ServedNode served, IoThread io) {
     this.served = served;
-    this.channels = new PeerChannels(io);
+    this.channels = new PeerChannels(io, served.credentials().identity());
   }
 
   @Override

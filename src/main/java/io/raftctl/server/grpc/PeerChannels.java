@@ -13,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
+import io.raftctl.security.TlsIdentity;
 import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -41,13 +42,14 @@ public final class PeerChannels implements AutoCloseable {
   private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(1);
 
   private final IoThread io;
+  private final @Nullable TlsIdentity identity;
   private final ConcurrentMap<Address, Kept> kept = new ConcurrentHashMap<>();
 
-  private static final class Kept {
+  private final class Kept {
     private final InetSocketAddress resolved;
 
     /// The version of the certificate that this node shows ([Channels]).
-    private final int certificate = Channels.certificate();
+    private final int certificate = Channels.certificate(identity);
 
     private final ManagedChannel channel;
 
@@ -57,9 +59,9 @@ public final class PeerChannels implements AutoCloseable {
     /// The attributes of the connection, once it has carried a request.
     private volatile Attributes transport = Attributes.EMPTY;
 
-    Kept(IoThread io, InetSocketAddress resolved) {
+    Kept(InetSocketAddress resolved) {
       this.resolved = resolved;
-      this.channel = Channels.open(io, resolved);
+      this.channel = Channels.open(io, resolved, identity);
     }
 
     boolean isReady() {
@@ -67,7 +69,9 @@ public final class PeerChannels implements AutoCloseable {
     }
   }
 
-  public PeerChannels(IoThread io) {
+  /// @param identity null if this node sends plain text
+  public PeerChannels(IoThread io, @Nullable TlsIdentity identity) {
+    this.identity = identity;
     this.io = io;
   }
 
@@ -223,7 +227,7 @@ public final class PeerChannels implements AutoCloseable {
   /// node has shown an earlier certificate.
   private @Nullable Kept current(Address address) {
     Kept found = kept.get(address);
-    if (found == null || found.certificate == Channels.certificate()) {
+    if (found == null || found.certificate == Channels.certificate(identity)) {
       return found;
     }
     if (!found.isReady()) {
@@ -231,7 +235,7 @@ public final class PeerChannels implements AutoCloseable {
       return null;
     }
     if (found.renewing.compareAndSet(false, true)) {
-      Kept next = new Kept(io, found.resolved);
+      Kept next = new Kept(found.resolved);
       io.execute(() -> replaceWhenReady(address, found, next));
     }
     return found;
@@ -248,7 +252,7 @@ public final class PeerChannels implements AutoCloseable {
       old.channel.shutdown(); // Other requests may be using it.
     } else {
       next.channel.shutdownNow();
-      if (Channels.isDistrusted(old.transport)) {
+      if (Channels.isDistrusted(old.transport, identity)) {
         giveUp(address, old); // The next request reports the reason.
       }
       io.schedule(RENEWAL_PAUSE, () -> old.renewing.set(false));
@@ -256,7 +260,7 @@ public final class PeerChannels implements AutoCloseable {
   }
 
   private Kept open(Address address) throws UnknownHostException {
-    Kept opened = new Kept(io, Channels.resolve(address));
+    Kept opened = new Kept(Channels.resolve(address));
     Kept other = kept.putIfAbsent(address, opened);
     if (other == null) {
       return opened;

@@ -143,7 +143,12 @@ public record AdminRoutes(
     // Over gRPC, a node of an earlier release would ignore the time. Over HTTP, it refuses it.
     return node.equals(served.id())
         ? ok(served.faults().cutFor(link, time).json())
-        : PassedRequest.post(served.requireAddress(node), request, caller, Limits.TIMEOUT_DEFAULT);
+        : PassedRequest.post(
+            served.requireAddress(node),
+            served.credentials(),
+            request,
+            caller,
+            Limits.TIMEOUT_DEFAULT);
   }
 
   /// Delays the messages that this node sends.

@@ -45,7 +45,8 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
         throw RequestException.noNode(node, served.members().keySet());
       }
       Address other = served.requireAddress(new NodeId(node));
-      return Blocking.start(() -> PassedRequest.post(other, request, caller, timeout));
+      return Blocking.start(
+          () -> PassedRequest.post(other, served.credentials(), request, caller, timeout));
     }
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
     commands.submit(caller.withTimeout(timeout), header, command, outcome::complete);

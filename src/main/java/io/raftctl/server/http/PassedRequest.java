@@ -5,6 +5,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import java.time.Duration;
@@ -21,10 +22,12 @@ final class PassedRequest {
   /// Blocks until the answer is there.
   ///
   /// @param atMost the time that the request gives the node
-  static RouteResponse post(Address to, RouteRequest request, Caller caller, Duration atMost) {
+  static RouteResponse post(
+      Address to, ClientCredentials own, RouteRequest request, Caller caller, Duration atMost) {
     Deadline deadline = Deadline.after(atMost.plus(ANSWER_MAX));
     Map<String, String> headers = RequestClient.onBehalfOf(caller);
-    return switch (Exchange.start(to, request.path(), headers, request.body(), deadline).await()) {
+    return switch (Exchange.start(to, own, request.path(), headers, request.body(), deadline)
+        .await()) {
       case Exchange.Answered answer ->
           new RouteResponse(answer.status(), "application/json", answer.body());
       case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->

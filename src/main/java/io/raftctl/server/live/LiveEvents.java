@@ -5,6 +5,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +21,7 @@ public final class LiveEvents {
   private static final int READERS_MAX = 32;
 
   private final Supplier<? extends SortedMap<NodeId, Address>> nodes;
+  private final ClientCredentials credentials;
   private final @Nullable LocalEvents own;
   private final LongSupplier clockMicros;
   private final KeptEvents kept;
@@ -58,25 +60,29 @@ public final class LiveEvents {
   /// The events of a cluster, for a process that is not one of its nodes.
   ///
   /// @param nodes returns the current nodes and their client ports; called repeatedly
-  public LiveEvents(Supplier<? extends SortedMap<NodeId, Address>> nodes) {
-    this(nodes, null, new EventClock());
+  public LiveEvents(
+      Supplier<? extends SortedMap<NodeId, Address>> nodes, ClientCredentials credentials) {
+    this(nodes, credentials, null, new EventClock());
   }
 
   /// @param own the events of the node in this process, or null
   /// @param clockMicros the clock of these events
   public LiveEvents(
       Supplier<? extends SortedMap<NodeId, Address>> nodes,
+      ClientCredentials credentials,
       @Nullable LocalEvents own,
       LongSupplier clockMicros) {
-    this(nodes, own, clockMicros, (afterMicros, _) -> afterMicros);
+    this(nodes, credentials, own, clockMicros, (afterMicros, _) -> afterMicros);
   }
 
   private LiveEvents(
       Supplier<? extends SortedMap<NodeId, Address>> nodes,
+      ClientCredentials credentials,
       @Nullable LocalEvents own,
       LongSupplier clockMicros,
       KeptEvents kept) {
     this.nodes = nodes;
+    this.credentials = credentials;
     this.own = own;
     this.clockMicros = clockMicros;
     this.kept = kept;
@@ -86,7 +92,7 @@ public final class LiveEvents {
   ///
   /// @param recording has got its events from [#record] of this object
   public LiveEvents after(KeptEvents recording) {
-    return new LiveEvents(nodes, own, clockMicros, recording);
+    return new LiveEvents(nodes, credentials, own, clockMicros, recording);
   }
 
   /// The present time by the clock of these events. It differs from the wall clock if that was set,
@@ -124,7 +130,7 @@ public final class LiveEvents {
   private EventSource connect(NodeId node, Address address) {
     return own != null && node.equals(own.id())
         ? own
-        : new RemoteEvents(node.value(), address, clockMicros);
+        : new RemoteEvents(node.value(), address, credentials, clockMicros);
   }
 
   /// The events of the node in this process alone.

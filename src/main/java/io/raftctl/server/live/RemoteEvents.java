@@ -10,6 +10,7 @@ import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.SingleRequest;
 import io.raftctl.node.events.Purpose;
+import io.raftctl.security.ClientCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,14 +39,17 @@ final class RemoteEvents implements EventSource {
 
   private final String id;
   private final Address address;
+  private final ClientCredentials credentials;
   private final LongSupplier clockMicros;
 
   /// The time of the last event, by the clock of the node; 0 before the first one.
   private long lastRemoteMicros;
 
-  RemoteEvents(String id, Address address, LongSupplier clockMicros) {
+  RemoteEvents(
+      String id, Address address, ClientCredentials credentials, LongSupplier clockMicros) {
     this.id = id;
     this.address = address;
+    this.credentials = credentials;
     this.clockMicros = clockMicros;
   }
 
@@ -84,7 +88,7 @@ final class RemoteEvents implements EventSource {
   }
 
   private HttpURLConnection open(String path) throws IOException {
-    HttpURLConnection open = SingleRequest.open(address.toString(), path);
+    HttpURLConnection open = SingleRequest.open(address.toString(), credentials, path);
     open.setConnectTimeout(CONNECT_MILLIS_MAX);
     open.setReadTimeout(SILENCE_MILLIS_MAX);
     return open;

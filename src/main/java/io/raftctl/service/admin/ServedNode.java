@@ -7,6 +7,7 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.store.KeyValueStore;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// @param program the program that is the state machine, or null for the built-in one
 /// @param store the built-in state machine, if it is the one of this node
 /// @param attributes the name and URLs of this node, as clients of etcd see them
+/// @param credentials with which this node sends requests to others
 public record ServedNode(
     String cluster,
     NodeId id,
@@ -38,7 +40,8 @@ public record ServedNode(
     MembersWatch watch,
     @Nullable ExecMachine program,
     @Nullable KeyValueStore store,
-    Supplier<MemberAttributes> attributes) {
+    Supplier<MemberAttributes> attributes,
+    ClientCredentials credentials) {
   /// The address of a node, or null if it is unknown.
   public @Nullable Address addressOf(@Nullable NodeId member) {
     return member == null ? null : members.get(member);

@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /// Opens channels from one node to another.
 ///
@@ -45,8 +46,8 @@ public final class Channels {
 
   /// The version of the certificate that this node shows, and of the authorities that it trusts; 0
   /// for plain text.
-  public static int certificate() {
-    TlsIdentity identity = TlsIdentity.ofProcess();
+  public static int certificate(@Nullable TlsIdentity identity) {
+
     return identity == null ? 0 : identity.version();
   }
 
@@ -54,21 +55,26 @@ public final class Channels {
   /// no longer trusts.
   ///
   /// @param transport the attributes of the connection
-  public static boolean isDistrusted(Attributes transport) {
-    TlsIdentity identity = TlsIdentity.ofProcess();
+  public static boolean isDistrusted(Attributes transport, @Nullable TlsIdentity identity) {
+
     SSLSession session = transport.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     return identity != null && session != null && identity.problem(session) != null;
   }
 
-  /// Opens a channel without waiting, with TLS if this process has an identity. Its callbacks run
-  /// on the given thread.
-  public static ManagedChannel open(IoThread io, InetSocketAddress address) {
-    return open(io, address, _ -> {});
+  /// Opens a channel without waiting, with TLS if there is an identity. Its callbacks run on the
+  /// given thread.
+  public static ManagedChannel open(
+      IoThread io, InetSocketAddress address, @Nullable TlsIdentity identity) {
+    return open(io, address, identity, _ -> {});
   }
 
   /// @param sockets takes each socket of the channel before it is connected
-  static ManagedChannel open(IoThread io, InetSocketAddress address, Consumer<Channel> sockets) {
-    return ChannelBuilders.to(address)
+  static ManagedChannel open(
+      IoThread io,
+      InetSocketAddress address,
+      @Nullable TlsIdentity identity,
+      Consumer<Channel> sockets) {
+    return ChannelBuilders.to(address, identity)
         .eventLoopGroup(io.group())
         .channelFactory(
             () -> {

@@ -7,6 +7,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.security.TlsIdentity;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.Transport;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Sends messages to peers over gRPC.
 ///
@@ -69,7 +71,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /// The identity that this node sends on each stream.
   ///
   /// @param address the address of this node, until [#setAddress] changes it
-  public record Sender(String cluster, NodeId id, Address address) {}
+  /// @param identity null if this node sends plain text
+  public record Sender(
+      String cluster, NodeId id, Address address, @Nullable TlsIdentity identity) {}
 
   private record Lanes(Address address, PeerLane urgent, PeerLane bulk) {
     List<PeerLane> both() {
@@ -269,6 +273,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     return mismatch;
   }
 
+  @Nullable TlsIdentity identity() {
+    return sender.identity;
+  }
+
   IoThread io() {
     return io;
   }
@@ -311,7 +319,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
     String behaviour =
         TlsRefusal.is(refusal)
-            ? TlsRefusal.describe(refusal)
+            ? TlsRefusal.describe(refusal, sender.identity)
             : (NodeRefusal.is(refusal) ? "refuses this node: " : "does not answer as a node does: ")
                 + reason;
     limitedLog.log("node %s at %s %s".formatted(peer, address, behaviour));

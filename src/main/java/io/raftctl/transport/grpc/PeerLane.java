@@ -219,7 +219,9 @@ final class PeerLane {
   /// can be opened, the old one is closed only if this node no longer trusts the peer's authority.
   private void renew() {
     Stream old = stream;
-    if (old != null && !old.renewing && old.certificate != Channels.certificate()) {
+    if (old != null
+        && !old.renewing
+        && old.certificate != Channels.certificate(transport.identity())) {
       old.renewing = true;
       replaceWhenReady(old, new Stream(old.address));
     }
@@ -292,7 +294,7 @@ final class PeerLane {
   /// One connection to the peer. Its callbacks have no effect after the lane has dropped it.
   private final class Stream implements ClientResponseObserver<PeerBatch, Arrived> {
     private final InetSocketAddress address;
-    private final int certificate = Channels.certificate();
+    private final int certificate = Channels.certificate(transport.identity());
     private final ManagedChannel channel;
     private @Nullable ClientCall<PeerBatch, Arrived> call;
     private @Nullable ClientCallStreamObserver<PeerBatch> requests;
@@ -324,7 +326,8 @@ final class PeerLane {
 
     Stream(InetSocketAddress address) {
       this.address = address;
-      this.channel = Channels.open(transport.io(), address, opened -> socket = opened);
+      this.channel =
+          Channels.open(transport.io(), address, transport.identity(), opened -> socket = opened);
     }
 
     @SuppressWarnings("CheckReturnValue") // The request side comes through beforeStart().
@@ -338,7 +341,7 @@ final class PeerLane {
 
     /// Whether the peer has shown a certificate of an authority that is no longer trusted.
     boolean isDistrusted() {
-      return call != null && Channels.isDistrusted(call.getAttributes());
+      return call != null && Channels.isDistrusted(call.getAttributes(), transport.identity());
     }
 
     /// Closes the connection once the peer has all messages.

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsIdentity;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /// Recognizes calls that failed because the two sides do not agree about TLS or certificates. Such
 /// a failure lasts until somebody changes the settings or the files. Other failures of TLS are
@@ -26,10 +27,10 @@ final class TlsRefusal {
   }
 
   /// The behaviour of the other side, such as "does not speak TLS".
-  static String describe(Throwable failure) {
+  static String describe(Throwable failure, @Nullable TlsIdentity own) {
     SSLException tls = TlsFailure.in(failure);
     return tls == null
         ? "speaks TLS only; give this node --tls-ca, --tls-cert and --tls-key"
-        : TlsFailure.describe(tls, TlsIdentity.ofProcess());
+        : TlsFailure.describe(tls, own);
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.Endpoints;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,8 @@ class ClientOptionsTest {
     Syntax syntax = new Syntax();
     ClientOptions options = new ClientOptions(syntax);
     new CommandLine(syntax.spec()).parseArgs(arguments);
-    return options.timeout(new Endpoints(List.of(Endpoints.DEFAULT), "the test", slow, null));
+    return options.timeout(
+        new Endpoints(List.of(Endpoints.DEFAULT), "the test", slow, null, ClientCredentials.NONE));
   }
 
   @Test

@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.page.ClusterPage;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;
@@ -119,7 +120,9 @@ class EventRecordingTest {
   /// The wall clock may have been set since the clock of the events began.
   @Test
   void waitsByTheClockOfTheEvents() throws Exception {
-    Thread recorder = recording.start(new LiveEvents(TreeMap::new, null, () -> 5_000_000));
+    Thread recorder =
+        recording.start(
+            new LiveEvents(TreeMap::new, ClientCredentials.NONE, null, () -> 5_000_000));
     try {
       assertThat(recording.awaitNow(Map.of(), Duration.ofSeconds(10))).isTrue();
     } finally {

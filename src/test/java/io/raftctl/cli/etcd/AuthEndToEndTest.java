@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.security.CertificateAuthority;
-import io.raftctl.security.Tokens;
 import io.raftctl.server.Requests;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
@@ -45,7 +44,6 @@ class AuthEndToEndTest {
   @AfterEach
   void stop() {
     members.close();
-    Tokens.useInProcess(null);
   }
 
   /// Members that start from now on belong to a cluster of this size.

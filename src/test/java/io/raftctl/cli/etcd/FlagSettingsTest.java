@@ -8,7 +8,6 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
-import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
@@ -147,24 +146,20 @@ class FlagSettingsTest {
   void lowestVersionOfTlsHoldsForClientsAndMembers() throws Exception {
     CertificateAuthority.create(folder)
         .issue("1", CertifiedName.ofNode("1", List.of("localhost")), Duration.ofDays(1));
-    try {
-      NodeSettings settings =
-          settings(
-              "tls-min-version", "TLS1.3",
-              "listen-client-urls", "https://localhost:2379",
-              "advertise-client-urls", "https://localhost:2379",
-              "listen-peer-urls", "https://localhost:2380",
-              "initial-advertise-peer-urls", "https://localhost:2380",
-              "cert-file", "1.crt",
-              "key-file", "1.key",
-              "peer-cert-file", "1.crt",
-              "peer-key-file", "1.key",
-              "peer-trusted-ca-file", "ca.crt");
-      assertThat(settings.tls().lowest()).isEqualTo(TlsVersion.TLS_1_3);
-      assertThat(settings.etcd().clients().getFirst().lowest()).isEqualTo(TlsVersion.TLS_1_3);
-    } finally {
-      TlsIdentity.useInProcess(null);
-    }
+    NodeSettings settings =
+        settings(
+            "tls-min-version", "TLS1.3",
+            "listen-client-urls", "https://localhost:2379",
+            "advertise-client-urls", "https://localhost:2379",
+            "listen-peer-urls", "https://localhost:2380",
+            "initial-advertise-peer-urls", "https://localhost:2380",
+            "cert-file", "1.crt",
+            "key-file", "1.key",
+            "peer-cert-file", "1.crt",
+            "peer-key-file", "1.key",
+            "peer-trusted-ca-file", "ca.crt");
+    assertThat(settings.tls().lowest()).isEqualTo(TlsVersion.TLS_1_3);
+    assertThat(settings.etcd().clients().getFirst().lowest()).isEqualTo(TlsVersion.TLS_1_3);
     assertThatThrownBy(() -> settings("tls-min-version", "TLS1.1"))
         .hasMessageContaining("is not TLS1.2 or TLS1.3");
   }

@@ -11,6 +11,7 @@ import io.raftctl.lab.cluster.ClusterRegistry;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.ShellNode;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.testing.FreePorts;
 import java.io.IOException;
@@ -54,7 +55,8 @@ class PageServerTest {
             OptionalInt.of(FreePorts.choose())); // Tests of other processes use the usual ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     cluster = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());
-    server = new PageServer(cluster, new LiveEvents(TreeMap::new), recording);
+    server =
+        new PageServer(cluster, new LiveEvents(TreeMap::new, ClientCredentials.NONE), recording);
   }
 
   @AfterEach

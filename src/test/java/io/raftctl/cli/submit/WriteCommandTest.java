@@ -59,8 +59,6 @@ class WriteCommandTest {
       shell.reading(Tokens.create()).run("put", "k", "--token-file", "-", "--", "-");
 
       assertThat(node.requests().getLast().body().getString("command")).isEqualTo("put k -");
-    } finally {
-      Tokens.useInProcess(null);
     }
   }
 

@@ -12,7 +12,6 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import java.io.IOException;
@@ -29,9 +28,15 @@ class WatchFeedTest {
       "{\"result\":{\"canceled\":true,\"compact_revision\":\"9\"}}\n";
 
   private static ClusterClient client(ScriptedNode node) throws IOException {
+    return client(node, ClientCredentials.NONE);
+  }
+
+  private static ClusterClient client(ScriptedNode node, ClientCredentials credentials)
+      throws IOException {
     Endpoints endpoints =
         Endpoints.find(List.of(node.endpoint().toString()), Map.of(), Path.of("/"));
-    return new ClusterClient(endpoints, Duration.ofSeconds(1), new ClientSession());
+    return new ClusterClient(
+        endpoints.with(credentials), Duration.ofSeconds(1), new ClientSession());
   }
 
   /// The node answers other requests, so the client finds it again and again.
@@ -60,14 +65,11 @@ class WatchFeedTest {
         new Reply.Unfinished(
             cancelled.formatted("PermissionDenied desc = etcdserver: permission denied"));
     AtomicInteger logins = new AtomicInteger();
+    ClientCredentials user =
+        new ClientCredentials(null, () -> null, () -> logins.incrementAndGet() > 0);
     try (ScriptedNode node = ScriptedNode.leader(_ -> logins.get() == 0 ? ended : denied);
-        WatchFeed feed = new WatchFeed(client(node), KeyRange.key(Bytes.of("k")), 7, false)) {
-      Problem problem =
-          ClientCredentials.separately(
-              () -> {
-                Tokens.useLoginInProcess(() -> null, () -> logins.incrementAndGet() > 0);
-                return catchThrowableOfType(ClusterException.class, feed::take).problem();
-              });
+        WatchFeed feed = new WatchFeed(client(node, user), KeyRange.key(Bytes.of("k")), 7, false)) {
+      Problem problem = catchThrowableOfType(ClusterException.class, feed::take).problem();
 
       assertThat(problem.message()).contains("does not allow the request");
       assertThat(logins).hasValue(1);

@@ -11,6 +11,7 @@ import io.raftctl.client.Outcome;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.client.stream.ScriptedStreamNode.Received;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Slow;
@@ -136,9 +137,10 @@ class StreamClientTest {
   /// The node at the endpoint, which is on loopback, names a leader that is not.
   @Test
   void tokenIsNotSentInPlainText() throws IOException {
-    Tokens.useInProcess(Tokens.create());
+    ClientCredentials credentials = ClientCredentials.NONE.withToken(Tokens::create);
     try (ScriptedStreamNode node = new ScriptedStreamNode(_ -> Answer.LEADER_AT_ANY_HOST);
-        StreamClient client = client(node.endpoint(), TIMEOUT)) {
+        StreamClient client =
+            new StreamClient(endpoints(node.endpoint()).with(credentials), TIMEOUT)) {
       Outcome outcome = outcomes(submit(client, 1)).getFirst();
       assertThat(outcome).isInstanceOf(Outcome.NotApplied.class);
       assertThat(((Outcome.NotApplied) outcome).problem())
@@ -148,8 +150,6 @@ class StreamClientTest {
                   "0.0.0.0:" + node.endpoint().port() + " would get the token in plain text",
                   "use TLS, with --tls-ca"));
       assertThat(node.received()).hasSize(1);
-    } finally {
-      Tokens.useInProcess(null);
     }
   }
 

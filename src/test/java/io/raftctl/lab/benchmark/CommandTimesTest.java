@@ -6,6 +6,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.ScriptedStreamNode;
 import io.raftctl.client.stream.ScriptedStreamNode.Answer;
 import io.raftctl.security.CertificateAuthority;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
@@ -42,16 +43,16 @@ class CommandTimesTest {
 
   /// At the prompt of a cluster with TLS, the temporary cluster uses TLS, too.
   @Test
-  void commandsUseTheCertificatesOfThisProcess(@TempDir Path folder) throws Exception {
+  void commandsUseTheCertificatesOfTheEndpoints(@TempDir Path folder) throws Exception {
     CertificateAuthority.create(folder);
     Path authorities = folder.resolve("ca.crt");
     Path launcher = launcher(folder, "env >\"$0.env\"");
-    TlsIdentity.useInProcess(TlsIdentity.load(new TlsFiles(null, null, authorities), _ -> {}));
-    try {
-      CommandTimes.time(launcher, Endpoints.parse("127.0.0.1:7001", "bench"), "get", "bench");
-    } finally {
-      TlsIdentity.useInProcess(null);
-    }
+    TlsIdentity identity = TlsIdentity.load(new TlsFiles(null, null, authorities), _ -> {});
+    Endpoints cluster =
+        Endpoints.parse("127.0.0.1:7001", "bench").with(ClientCredentials.of(identity));
+
+    CommandTimes.time(launcher, cluster, "get", "bench");
+
     assertThat(Files.readAllLines(folder.resolve("raftctl.env")))
         .contains("RAFTCTL_ENDPOINTS=127.0.0.1:7001", "RAFTCTL_TLS_CA=" + authorities);
   }

@@ -4,36 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.security.TlsIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterCertificatesTest {
   @TempDir private Path folder;
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
-  }
-
-  /// As with `bench start` at the prompt of a cluster with TLS.
-  @Test
-  void temporaryClustersGetTheCertificatesOfThePrompt() throws Exception {
-    ClusterCertificates own = new ClusterCertificates(folder.resolve("own"));
-    own.create();
-    own.useInProcess();
-    for (int run = 1; run <= 2; run++) {
-      ClusterDirectory directory = ClusterDirectory.of(folder.resolve("temporary"));
-      ClusterCertificates temporary = new ClusterCertificates(directory.path());
-      temporary.useInProcess();
-      assertThat(temporary.exist()).as("run " + run).isTrue();
-      directory.delete();
-    }
-  }
 
   /// The authority's key may be kept elsewhere. Only new nodes need it.
   @Test

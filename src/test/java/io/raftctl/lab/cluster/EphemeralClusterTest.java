@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.security.ClientCredentials;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;
@@ -36,7 +37,8 @@ class EphemeralClusterTest {
     boolean _ = plan.directory().prepare();
     ClusterDescription claimed = new ClusterClaim(plan, registry).take(-1);
     ShellNode failing = new ShellNode("echo reason; exit 6");
-    LocalCluster cluster = new LocalCluster(claimed, registry, failing, true);
+    LocalCluster cluster =
+        new LocalCluster(claimed, registry, failing, ClientCredentials.NONE, true);
     assertThatExceptionOfType(ClusterException.class).isThrownBy(cluster::startAll);
 
     cluster.abandon();

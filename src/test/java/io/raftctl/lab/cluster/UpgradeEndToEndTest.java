@@ -18,6 +18,7 @@ import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.testing.Await;
@@ -173,6 +174,7 @@ class UpgradeEndToEndTest {
 
   private static JsonObject post(NodeProcess node, String path, Map<String, String> fields)
       throws Exception {
-    return NodeClient.at(node.address(), WAIT).read(path, new JsonObject(fields), json -> json);
+    return NodeClient.at(node.address(), ClientCredentials.NONE, WAIT)
+        .read(path, new JsonObject(fields), json -> json);
   }
 }

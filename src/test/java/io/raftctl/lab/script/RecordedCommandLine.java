@@ -2,6 +2,7 @@ package io.raftctl.lab.script;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
+import io.raftctl.security.TlsIdentity;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,7 +33,7 @@ public final class RecordedCommandLine implements CommandLine {
   }
 
   @Override
-  public int run(List<String> words, List<String> endpoints, int slow) {
+  public int run(List<String> words, List<String> endpoints, int slow, TlsIdentity certificates) {
     runs.add(String.join(" ", words));
     return exitCode;
   }

@@ -8,8 +8,8 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
-import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.cluster.observed.NodeProbe;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs `raftctl torture -e` on separate nodes that serve other clients meanwhile.
 @EndToEnd
 class TortureElsewhereEndToEndTest {
-  private static final NodeProbe PROBE = new NodeProbe(Duration.ofSeconds(5));
+  private static final NodeProbe PROBE =
+      new NodeProbe(Duration.ofSeconds(5), ClientCredentials.NONE);
 
   @TempDir private Path folder;
   private List<String> listen;
@@ -115,10 +116,10 @@ class TortureElsewhereEndToEndTest {
     assertThat(folder.resolve("page.html")).content().contains("No acknowledged write was lost");
     assertNothingIsBroken();
     for (String port : http) {
-      JsonObject disk = MachineFaultsClient.operate(port, "/disk");
+      JsonObject disk = PROBE.at(port).operate("/disk");
       assertThat(disk.getBoolean("full")).isFalse();
       assertThat(disk.getLong("slowSyncMillis")).isZero();
-      assertThat(MachineFaultsClient.operate(port, "/clock").getDouble("rate")).isEqualTo(1);
+      assertThat(PROBE.at(port).operate("/clock").getDouble("rate")).isEqualTo(1);
     }
     shell.assertOk("others\n", "keys"); // The run deletes only its own keys.
     assertThat(shell.run("check", "h.jsonl").out()).startsWith("linearizable: ");

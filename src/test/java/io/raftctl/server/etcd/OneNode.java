@@ -10,6 +10,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeServices;
 import io.raftctl.server.grpc.PeerAdmin;
@@ -77,7 +78,8 @@ final class OneNode implements AutoCloseable {
             new MembersWatch(),
             null,
             store,
-            () -> MemberAttributes.NONE);
+            () -> MemberAttributes.NONE,
+            ClientCredentials.NONE);
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});
@@ -92,7 +94,7 @@ final class OneNode implements AutoCloseable {
             .build()
             .start();
     address = new Address("127.0.0.1", server.getPort());
-    channel = Channels.open(io, new InetSocketAddress(address.host(), address.port()));
+    channel = Channels.open(io, new InetSocketAddress(address.host(), address.port()), null);
   }
 
   void put(String key) {

@@ -50,7 +50,7 @@ class RevokedTokenTest {
   @BeforeEach
   void start() throws Exception {
     server = TestNodes.start(TestServer.alone(folder), _ -> {});
-    channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()));
+    channel = Channels.open(io, new InetSocketAddress("127.0.0.1", server.address().port()), null);
     String create = "{\"hash\": \"%s\", \"roles\": \"write\"}".formatted(Tokens.hash(token));
     Await.until("there is a token", () -> post("/v1/tokens", create) == 200);
   }

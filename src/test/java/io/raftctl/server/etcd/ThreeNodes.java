@@ -62,7 +62,7 @@ final class ThreeNodes implements AutoCloseable {
 
   /// Opens a connection to any server. The caller closes it before this object.
   ManagedChannel connect(Address server) {
-    return Channels.open(io, new InetSocketAddress(server.host(), server.port()));
+    return Channels.open(io, new InetSocketAddress(server.host(), server.port()), null);
   }
 
   private NodeSettings settings(NodeId node) {

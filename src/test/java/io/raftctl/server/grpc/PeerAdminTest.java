@@ -23,6 +23,7 @@ import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.proto.v1.StatusRequest;
 import io.raftctl.proto.v1.UnblockRequest;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
@@ -135,7 +136,8 @@ class PeerAdminTest {
                 new MembersWatch(),
                 null,
                 null,
-                () -> MemberAttributes.NONE),
+                () -> MemberAttributes.NONE,
+                ClientCredentials.NONE),
             io);
     admins.add(admin);
     return admin;

@@ -32,7 +32,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,11 +64,6 @@ class PeerChannelsTest {
       answer.onNext(StatusReply.getDefaultInstance());
       answer.onCompleted();
     }
-  }
-
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
   }
 
   /// @param name the name of the files in [#folder], without their ending
@@ -153,9 +147,9 @@ class PeerChannelsTest {
   void connectionIsUsedUntilTheOtherNodeHasAcceptedTheNextOne() throws Exception {
     Server server = start(identity("first/1", "trusted.crt"));
     TlsIdentity identity = identity("own", "first/ca.crt");
-    TlsIdentity.useInProcess(identity);
+
     try (IoThread io = new IoThread("test");
-        PeerChannels channels = new PeerChannels(io)) {
+        PeerChannels channels = new PeerChannels(io, identity)) {
       assertAnswers(channels, server);
       assertAnswers(channels, server);
       assertThat(opened).hasValue(1);
@@ -186,9 +180,9 @@ class PeerChannelsTest {
     TlsIdentity other = identity("first/1", "trusted.crt");
     Server server = start(other);
     int port = server.getPort();
-    TlsIdentity.useInProcess(identity("own", "trusted.crt"));
+    TlsIdentity identity = identity("own", "trusted.crt");
     try (IoThread io = new IoThread("test");
-        PeerChannels channels = new PeerChannels(io)) {
+        PeerChannels channels = new PeerChannels(io, identity)) {
       server.shutdownNow().awaitTermination();
       assertThatThrownBy(() -> send(channels, port))
           .cause()
@@ -207,9 +201,9 @@ class PeerChannelsTest {
   void distrustedNodeGetsNoMoreRequests() throws Exception {
     Server server = start(identity("first/1", "trusted.crt"));
     Path trusted = Files.writeString(folder.resolve("trusted-here.crt"), certificate("first"));
-    TlsIdentity.useInProcess(identity("own", "trusted-here.crt"));
+    TlsIdentity identity = identity("own", "trusted-here.crt");
     try (IoThread io = new IoThread("test");
-        PeerChannels channels = new PeerChannels(io)) {
+        PeerChannels channels = new PeerChannels(io, identity)) {
       ask(channels, server);
       Files.writeString(trusted, certificate("second"));
       Await.until(

@@ -5,6 +5,7 @@ import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import io.raftctl.api.Address;
 import io.raftctl.api.SingleRequest;
+import io.raftctl.security.ClientCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,7 +29,8 @@ final class EventReader implements AutoCloseable {
 
   /// @param lastId the last event of an earlier connection, or an empty text
   EventReader(Address address, String query, String lastId) throws IOException {
-    this.connection = SingleRequest.open(address.toString(), "/v1/events" + query);
+    this.connection =
+        SingleRequest.open(address.toString(), ClientCredentials.NONE, "/v1/events" + query);
     if (!lastId.isEmpty()) {
       connection.setRequestProperty("Last-Event-ID", lastId);
     }

@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;
@@ -239,7 +240,7 @@ class LiveEventsTest {
     try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       TreeMap<NodeId, Address> nodes = new TreeMap<>(cluster.members());
       nodes.put(new NodeId("3"), new Address("127.0.0.1", paused.getLocalPort()));
-      new LiveEvents(() -> nodes)
+      new LiveEvents(() -> nodes, ClientCredentials.NONE)
           .after(recording)
           .cluster(new EventRequest(0, false, Purpose.VIEW))
           .writeTo(events);

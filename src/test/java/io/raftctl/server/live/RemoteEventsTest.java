@@ -12,6 +12,7 @@ import io.raftctl.client.ScriptedNode.Request;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.FreePorts;
@@ -88,12 +89,11 @@ class RemoteEventsTest {
             .context()
             .getServerSocketFactory()
             .createServerSocket(0, 8, InetAddress.getLoopbackAddress());
-    TlsIdentity.useInProcess(identity);
+
     try (ScriptedNode node =
         ScriptedNode.start(new SlowServerSocket(server), request -> answer(request, 0))) {
-      assertThat(timeOfEvent(node)).isCloseTo(HERE, within(SlowServerSocket.DELAY_MICROS / 4));
-    } finally {
-      TlsIdentity.useInProcess(null);
+      assertThat(timeOfEvent(node, ClientCredentials.of(identity)))
+          .isCloseTo(HERE, within(SlowServerSocket.DELAY_MICROS / 4));
     }
   }
 
@@ -120,9 +120,14 @@ class RemoteEventsTest {
   }
 
   private static long timeOfEvent(ScriptedNode node) throws Exception {
+    return timeOfEvent(node, ClientCredentials.NONE);
+  }
+
+  private static long timeOfEvent(ScriptedNode node, ClientCredentials credentials)
+      throws Exception {
     List<JsonObject> taken = new ArrayList<>();
     Address address = Address.parse(node.endpoint().toString());
-    new RemoteEvents("1", address, () -> HERE)
+    new RemoteEvents("1", address, credentials, () -> HERE)
         .pass(new EventRequest(0, false, Purpose.VIEW), (batch, _) -> taken.addAll(batch));
     assertThat(taken).hasSize(1);
     return taken.getFirst().getLong("at");
@@ -132,22 +137,26 @@ class RemoteEventsTest {
   @Test
   void nodeThatIsPausedWithTlsIsSilentNotDown(@TempDir Path folder) throws Exception {
     CertificateAuthority.create(folder);
-    TlsIdentity.useInProcess(
-        TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {}));
+    TlsIdentity anonymous =
+        TlsIdentity.load(new TlsFiles(null, null, folder.resolve("ca.crt")), _ -> {});
     try (ServerSocket paused = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       RemoteEvents source =
-          new RemoteEvents("1", new Address("127.0.0.1", paused.getLocalPort()), () -> HERE);
+          new RemoteEvents(
+              "1",
+              new Address("127.0.0.1", paused.getLocalPort()),
+              ClientCredentials.of(anonymous),
+              () -> HERE);
       assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
           .isInstanceOf(SocketTimeoutException.class);
-    } finally {
-      TlsIdentity.useInProcess(null);
     }
   }
 
   /// Other failures do not show whether the node runs.
   @Test
   void closedPortIsReportedAsARefusedConnection() throws Exception {
-    RemoteEvents source = new RemoteEvents("1", Address.parse(FreePorts.address()), () -> HERE);
+    RemoteEvents source =
+        new RemoteEvents(
+            "1", Address.parse(FreePorts.address()), ClientCredentials.NONE, () -> HERE);
     assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
         .isInstanceOf(ConnectException.class);
   }
@@ -176,7 +185,7 @@ class RemoteEventsTest {
                   : ScriptedNode.status("1", "leader", 1, "1");
             })) {
       Address address = Address.parse(node.endpoint().toString());
-      RemoteEvents source = new RemoteEvents("1", address, () -> HERE);
+      RemoteEvents source = new RemoteEvents("1", address, ClientCredentials.NONE, () -> HERE);
       assertThatThrownBy(() -> source.pass(new EventRequest(0, false, Purpose.VIEW), (_, _) -> {}))
           .isExactlyInstanceOf(IOException.class)
           .hasMessage(address + " does not answer as a node does");

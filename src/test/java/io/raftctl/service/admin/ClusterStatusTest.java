@@ -9,6 +9,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.admin.Peers.StatusAnswer;
 import io.raftctl.statemachine.access.AccessTable;
@@ -124,7 +125,8 @@ class ClusterStatusTest {
             new MembersWatch(),
             null,
             null,
-            () -> MemberAttributes.NONE);
+            () -> MemberAttributes.NONE,
+            ClientCredentials.NONE);
     Peers others =
         new Peers() {
           @Override

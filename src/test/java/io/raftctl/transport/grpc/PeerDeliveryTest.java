@@ -486,7 +486,7 @@ class PeerDeliveryTest {
     IoThread io = new IoThread("hostile");
     open.add(io);
     ManagedChannel channel =
-        Channels.open(io, new InetSocketAddress("127.0.0.1", node.address().port()));
+        Channels.open(io, new InetSocketAddress("127.0.0.1", node.address().port()), null);
     CompletableFuture<Status> end = new CompletableFuture<>();
     StreamObserver<PeerBatch> requests =
         PeerGrpc.newStub(channel)

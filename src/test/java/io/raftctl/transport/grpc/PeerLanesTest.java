@@ -91,7 +91,7 @@ class PeerLanesTest {
     try (IoThread io = new IoThread("io");
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1)),
+                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),
@@ -133,7 +133,7 @@ class PeerLanesTest {
     try (IoThread io = new IoThread("io");
         GrpcTransport transport =
             new GrpcTransport(
-                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1)),
+                new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), null),
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),

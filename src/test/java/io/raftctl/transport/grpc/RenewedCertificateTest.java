@@ -40,7 +40,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,11 +119,6 @@ class RenewedCertificateTest {
     Files.writeString(folder.resolve("trusted.crt"), certificate("first"));
   }
 
-  @AfterEach
-  void usePlainText() {
-    TlsIdentity.useInProcess(null);
-  }
-
   private String certificate(String authority) throws IOException {
     return Files.readString(folder.resolve(authority).resolve("ca.crt"));
   }
@@ -166,10 +160,10 @@ class RenewedCertificateTest {
         .start();
   }
 
-  private GrpcTransport connect(IoThread io, Server peer) {
+  private GrpcTransport connect(IoThread io, Server peer, TlsIdentity own) {
     GrpcTransport transport =
         new GrpcTransport(
-            new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1)),
+            new GrpcTransport.Sender("test", ONE, new Address("127.0.0.1", 1), own),
             io,
             new LinkFaults(ONE),
             new MessageCounts(),
@@ -186,9 +180,9 @@ class RenewedCertificateTest {
     Path trusted = folder.resolve("trusted-by-1.crt");
     Files.writeString(trusted, certificate("first"));
     Server server = startPeer();
-    TlsIdentity.useInProcess(identity("own", "trusted-by-1.crt"));
+    TlsIdentity own = identity("own", "trusted-by-1.crt");
     try (IoThread io = new IoThread("io");
-        GrpcTransport transport = connect(io, server)) {
+        GrpcTransport transport = connect(io, server, own)) {
       assertArrives(1, 1, transport);
 
       Files.writeString(trusted, certificate("second"));
@@ -210,9 +204,9 @@ class RenewedCertificateTest {
   @Test
   void connectionIsUsedUntilThePeerHasAcceptedTheNextOne() throws Exception {
     Server server = startPeer();
-    TlsIdentity.useInProcess(identity("own", "first/ca.crt"));
+    TlsIdentity own = identity("own", "first/ca.crt");
     try (IoThread io = new IoThread("io");
-        GrpcTransport transport = connect(io, server)) {
+        GrpcTransport transport = connect(io, server, own)) {
       assertArrives(1, 1, transport);
 
       certify("second");

@@ -79,7 +79,7 @@ final class WiredNode implements AutoCloseable {
   void connect(Map<NodeId, Address> peers) {
     transport =
         new GrpcTransport(
-            new GrpcTransport.Sender(cluster, id, address()),
+            new GrpcTransport.Sender(cluster, id, address(), null),
             io,
             faults,
             traffic,

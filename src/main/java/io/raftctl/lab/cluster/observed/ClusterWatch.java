@@ -29,7 +29,7 @@ public final class ClusterWatch {
   /// @param address the address at which the node was asked
   private record AddressedReport(String address, NodeReport report) {}
 
-  /// @param probe asks the nodes that [#look] gets; [NodeProbe#FAR] asks all other members
+  /// @param probe asks the nodes that [#look] gets; [NodeProbe#far] asks all other members
   public ClusterWatch(NodeProbe probe) {
     this.probe = probe;
   }
@@ -43,7 +43,7 @@ public final class ClusterWatch {
     running.values().forEach(address -> probes.put(address, probe));
     for (Members.Member member : members.members()) {
       if (member.address() != null && !all.contains(member.id())) {
-        probes.putIfAbsent(member.address(), NodeProbe.FAR);
+        probes.putIfAbsent(member.address(), NodeProbe.far(probe.credentials()));
       }
     }
     List<AddressedReport> answers =

@@ -5,6 +5,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeClient;
+import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -16,15 +17,22 @@ import org.jspecify.annotations.Nullable;
 /// User commands go through `ClusterClient` instead, which finds the leader and retries.
 ///
 /// @param timeout the limit for the whole exchange
-public record NodeProbe(Duration timeout) {
+public record NodeProbe(Duration timeout, ClientCredentials credentials) {
   /// For nodes on other machines. A connection and an answer take two round trips, and a lost
   /// packet costs one to three seconds.
-  public static final NodeProbe FAR = new NodeProbe(Duration.ofSeconds(5));
+  public static NodeProbe far(ClientCredentials credentials) {
+    return new NodeProbe(Duration.ofSeconds(5), credentials);
+  }
+
+  /// @throws ClusterException if no client can use the address
+  public NodeClient at(String address) throws ClusterException {
+    return NodeClient.at(address, credentials, timeout);
+  }
 
   /// The answer, or nothing if there is none.
   public <T> Optional<T> ask(String address, ClusterClient.Call<T> call) {
     try {
-      return Optional.of(call.to(NodeClient.at(address, timeout)));
+      return Optional.of(call.to(at(address)));
     } catch (ClusterException e) {
       return Optional.empty();
     }
@@ -40,18 +48,18 @@ public record NodeProbe(Duration timeout) {
   /// @param time the time after which the node ends the cut; null for none
   public void block(String address, String from, String to, @Nullable Duration time)
       throws ClusterException {
-    var _ = NodeClient.at(address, timeout).setLinks(true, Map.of("from", from, "to", to), time);
+    var _ = at(address).setLinks(true, Map.of("from", from, "to", to), time);
   }
 
   /// Heals every link at the node.
   public void unblock(String address) throws ClusterException {
-    var _ = NodeClient.at(address, timeout).setLinks(false, Map.of());
+    var _ = at(address).setLinks(false, Map.of());
   }
 
   /// Heals one direction of one link at the node. It stays cut while all links of the node are cut,
   /// as the answer says.
   public BlockedLinks unblock(String address, String from, String to) throws ClusterException {
-    return NodeClient.at(address, timeout).setLinks(false, Map.of("from", from, "to", to));
+    return at(address).setLinks(false, Map.of("from", from, "to", to));
   }
 
   /// The number of messages that the node has dropped because their link was cut; nothing if it

@@ -32,7 +32,10 @@ public final class CounterChecker {
 
   /// @param nodes the nodes' client addresses by id
   public CounterChecker(SortedMap<String, String> nodes, Endpoints endpoints) {
-    nodes.forEach((id, address) -> this.nodes.put(id, client(Endpoints.parse(address, "torture"))));
+    nodes.forEach(
+        (id, address) ->
+            this.nodes.put(
+                id, client(Endpoints.parse(address, "torture").with(endpoints.credentials()))));
     this.client = client(endpoints);
   }
 

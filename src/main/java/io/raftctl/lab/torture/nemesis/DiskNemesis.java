@@ -91,7 +91,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
     await(
         "node " + node.id() + " did not restore its damaged files",
         () ->
-            NodeProbe.FAR
+            NodeProbe.far(cluster.credentials())
                 .status(node.address())
                 .map(it -> it.details().damage().isEmpty())
                 .orElse(false));

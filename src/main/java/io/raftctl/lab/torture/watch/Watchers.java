@@ -81,7 +81,12 @@ public final class Watchers implements AutoCloseable {
     if (number % 2 == 0) {
       places.add(endpoints);
     } else {
-      endpoints.all().forEach(node -> places.add(Endpoints.parse(node.toString(), "torture")));
+      endpoints
+          .all()
+          .forEach(
+              node ->
+                  places.add(
+                      Endpoints.parse(node.toString(), "torture").with(endpoints.credentials())));
       Collections.rotate(places, number / 2);
     }
     KeyRange keys = ranges.get(number % ranges.size());

@@ -6,6 +6,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
+import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// The members of a cluster are read from the most recent log that can be reached.
 class ClusterWatchTest {
-  private final ClusterWatch watch = new ClusterWatch(NodeProbe.FAR);
+  private final ClusterWatch watch = new ClusterWatch(NodeProbe.far(ClientCredentials.NONE));
   private final List<ScriptedNode> nodes = new ArrayList<>();
   private final TreeMap<String, String> running = new TreeMap<>();
 

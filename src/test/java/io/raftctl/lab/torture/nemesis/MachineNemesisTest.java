@@ -8,6 +8,7 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
 import io.raftctl.lab.cluster.MachineFaultsClient;
+import io.raftctl.security.ClientCredentials;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -62,7 +63,7 @@ class MachineNemesisTest {
         new TargetNodes(
             () -> List.of("1"), () -> new Observation(new TreeSet<>(), List.of()), shortest);
     return new MachineNemesis(
-        id -> new MachineFaultsClient(id, address),
+        id -> new MachineFaultsClient(id, address, ClientCredentials.NONE),
         Endpoints.parse(address, "the test"),
         "filler",
         targets,

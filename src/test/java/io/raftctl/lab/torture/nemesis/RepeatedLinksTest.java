@@ -8,6 +8,7 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.ScriptedNode.Request;
 import io.raftctl.lab.cluster.ClusterLinks;
+import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,8 @@ class RepeatedLinksTest {
   private RepeatedLinks links(Duration timeout) {
     TreeMap<String, String> addresses = new TreeMap<>();
     nodes.forEach((id, node) -> addresses.put(id, node.endpoint().toString()));
-    return new RepeatedLinks(new ClusterLinks(addresses), new Repeater(timeout));
+    return new RepeatedLinks(
+        new ClusterLinks(addresses, ClientCredentials.NONE), new Repeater(timeout));
   }
 
   private void node(String id, Function<Request, Reply> script) throws IOException {
