@@ -55,7 +55,7 @@ class ArchitectureTest {
     assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.lab.simulation");
     assertThat(rules.getAllSubclasses())
         .extracting(JavaClass::getName)
-        .containsExactly("io.raftctl.lab.simulation.MissingRule$RulesOfNode");
+        .containsExactly("io.raftctl.lab.simulation.world.MissingRule$RulesOfNode");
     assertThat(rules.getFields()).allMatch(it -> it.getModifiers().contains(JavaModifier.FINAL));
     assertThat(Layers.allowed("server")).contains("node").doesNotContain("lab.simulation");
   }

@@ -3,7 +3,7 @@ package io.raftctl.lab.scenario;
 import io.raftctl.client.ClusterException;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
-import io.raftctl.lab.simulation.NodePicture;
+import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.ScriptedWorld.NodeSummary;
 import io.raftctl.node.Answer;

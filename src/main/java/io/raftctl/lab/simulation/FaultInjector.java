@@ -1,9 +1,15 @@
 package io.raftctl.lab.simulation;
 
+import io.raftctl.lab.simulation.client.MembershipRequests;
+import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.fault.LinkCut;
+import io.raftctl.lab.simulation.node.MachineFailure;
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
+import io.raftctl.lab.simulation.world.SimulatedNetwork;
+import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.Cut;
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
 import io.raftctl.raft.NodeId;

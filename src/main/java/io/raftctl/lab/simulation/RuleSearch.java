@@ -11,6 +11,7 @@ import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.Request;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;

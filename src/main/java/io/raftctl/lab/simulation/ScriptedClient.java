@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation;
 
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation;
 
+import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.config.LoadConfig;
 import io.raftctl.lab.simulation.config.RandomWorlds;
 import io.raftctl.lab.simulation.coverage.Coverage;
@@ -7,11 +8,14 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.invariants.DurableModel;
 import io.raftctl.lab.simulation.invariants.MemberHistory;
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.script.Shrinker;
 import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.world.InjectedBug;
+import io.raftctl.lab.simulation.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

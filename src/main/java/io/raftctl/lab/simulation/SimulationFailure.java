@@ -2,6 +2,7 @@ package io.raftctl.lab.simulation;
 
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.Trace;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Script;
+import io.raftctl.lab.simulation.world.Bugs;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 

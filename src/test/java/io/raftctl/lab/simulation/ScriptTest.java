@@ -6,6 +6,7 @@ import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Script;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;

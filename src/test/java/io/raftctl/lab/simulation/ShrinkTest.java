@@ -9,6 +9,8 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.script.Script.Moment;
+import io.raftctl.lab.simulation.world.Bugs;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import java.util.ArrayList;

@@ -10,6 +10,8 @@ import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.Bugs;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Raft;
 import io.raftctl.statemachine.session.RequestHeader;

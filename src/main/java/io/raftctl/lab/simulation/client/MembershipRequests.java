@@ -1,0 +1,220 @@
+package io.raftctl.lab.simulation.client;
+
+import io.raftctl.api.Address;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.world.World;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.MembershipChange;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Sends requests to change the members: those of operators, and those of nodes that join or have
+/// moved. The latter are repeated until they succeed.
+public final class MembershipRequests {
+  /// The interval between two requests of a node.
+  private static final long PAUSE_MICROS = 250_000;
+
+  private final World world;
+
+  /// A node whose address is not in its log also sends requests once it has known no leader for
+  /// this many intervals.
+  private static final int LEADERLESS_PAUSES = 8;
+
+  /// The nodes that send requests, and for how many intervals each has known no leader.
+  private final SortedMap<NodeId, Integer> asking = new TreeMap<>();
+
+  public MembershipRequests(World world) {
+    this.world = world;
+  }
+
+  /// Lets a node join that was not in the initial cluster.
+  ///
+  /// @return whether the node may join in this world
+  public boolean join(SimulatedNode node) {
+    boolean joins = joins(node);
+    if (joins) {
+      introduceUnlessAsking(node);
+    }
+    return joins;
+  }
+
+  private boolean joins(SimulatedNode node) {
+    return world.config().has(FaultConfig.JOINS) && !world.voters().contains(node.id());
+  }
+
+  /// Requests a change to these voters and learners. Nodes that are joining stay learners, because
+  /// the leader itself promotes or removes them.
+  ///
+  /// @return whether the node leads
+  public boolean change(SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
+    if (!leader.leads()) {
+      return false;
+    }
+    Configuration members = leader.members();
+    TreeSet<NodeId> voters = new TreeSet<>(votersWanted);
+    TreeSet<NodeId> learners = new TreeSet<>(learnersWanted);
+    SortedMap<NodeId, String> addresses = addresses(leader, members);
+    voters.removeAll(members.joining());
+    learners.removeAll(voters);
+    for (NodeId learner : learners) {
+      if (!members.contains(learner)) {
+        addresses.putIfAbsent(learner, world.node(learner).address().toString());
+      }
+    }
+    learners.addAll(members.joining());
+    world.note(
+        leader.id(),
+        leader.id()
+            + " is asked to change "
+            + members
+            + " to "
+            + voters
+            + ", learners "
+            + learners);
+    addresses.keySet().removeIf(id -> !voters.contains(id) && !learners.contains(id));
+    leader.change(
+        members, new MembershipChange(voters, learners, members.joining(), addresses), _ -> {});
+    return true;
+  }
+
+  /// Gives a machine another address: its node restarts and tells the cluster. While some addresses
+  /// are missing in the log, a leader is asked to record them instead.
+  public void move(SimulatedNode node) {
+    if (world.mayMove(node)) {
+      node.move();
+      introduceUnlessAsking(node);
+    } else {
+      world.machines().forEach(this::record);
+    }
+  }
+
+  private void introduceUnlessAsking(SimulatedNode node) {
+    if (asking.putIfAbsent(node.id(), 0) == null) {
+      introduce(node);
+    }
+  }
+
+  private void record(SimulatedNode leader) {
+    if (leader.leads()) {
+      Configuration members = leader.members();
+      request(leader, members, members.learners(), members.joining(), addresses(leader, members));
+    }
+  }
+
+  /// Sends a request now and after each interval, while the node needs one. In production, the
+  /// servers of nodes do this.
+  private void introduce(SimulatedNode node) {
+    Raft raft = node.raft();
+    boolean leaderless = raft != null && raft.leader() == null;
+    asking.compute(node.id(), (_, pauses) -> leaderless && pauses != null ? pauses + 1 : 0);
+    if (!known(node)) {
+      ask(node);
+    }
+    world.after(PAUSE_MICROS, () -> introduce(node));
+  }
+
+  private boolean known(SimulatedNode node) {
+    Raft raft = node.raft();
+    if (raft == null && node.canWork()) {
+      return true; // The node is down and sends no requests.
+    }
+    if (raft != null && raft.damage().any()) {
+      return false; // The addresses may be in a damaged entry.
+    }
+    // For a node that never starts, another one sends the request.
+    Configuration members = raft == null ? world.safety().members() : raft.members();
+    String recorded = members.addresses().get(node.id());
+    if (!members.contains(node.id())) {
+      return members.removed().contains(node.id());
+    }
+    return recorded == null
+        ? asking.getOrDefault(node.id(), 0) < LEADERLESS_PAUSES
+        : recorded.equals(node.address().toString());
+  }
+
+  /// Sends the request to a leader, by way of the first node that knows one. Any node may be asked,
+  /// because the operator gives the addresses of the others to a node that joins or moves.
+  private void ask(SimulatedNode node) {
+    for (SimulatedNode asked : world.machines()) {
+      if (hasOtherIncarnation(asked, node)) {
+        return;
+      }
+      asked.learnAddress(node.id(), node.address());
+      SimulatedNode leader = leaderOf(asked);
+      if (leader != null) {
+        take(leader, node);
+        return;
+      }
+    }
+  }
+
+  private static boolean hasOtherIncarnation(SimulatedNode asked, SimulatedNode node) {
+    Raft raft = asked.raft();
+    return raft != null
+        && raft.committedMembers().hasOtherIncarnation(node.id(), node.incarnation());
+  }
+
+  private @Nullable SimulatedNode leaderOf(SimulatedNode asked) {
+    Raft raft = asked.raft();
+    NodeId leader = raft == null ? null : raft.leader();
+    Address address = leader == null ? null : asked.addressOf(leader);
+    SimulatedNode there = address == null ? null : world.at(address);
+    return there != null && there.leads() ? there : null;
+  }
+
+  /// Asks the leader to let the node join, or to record its new address.
+  private void take(SimulatedNode leader, SimulatedNode node) {
+    Configuration members = leader.members();
+    if (members.removed().contains(node.id())) {
+      return;
+    }
+    TreeSet<NodeId> learners = new TreeSet<>(members.learners());
+    TreeSet<NodeId> joining = new TreeSet<>(members.joining());
+    if (!members.contains(node.id()) && !joins(node)) {
+      return;
+    }
+    if (!members.contains(node.id())) {
+      learners.add(node.id());
+      joining.add(node.id());
+    }
+    SortedMap<NodeId, String> addresses = addresses(leader, members);
+    String reached = addresses.put(node.id(), node.address().toString());
+    if (!node.address().toString().equals(reached)) { // Otherwise the leader knows the address.
+      request(leader, members, learners, joining, addresses);
+    }
+  }
+
+  /// The addresses of members that the leader knows and the log does not contain.
+  public static SortedMap<NodeId, String> addresses(SimulatedNode leader, Configuration members) {
+    SortedMap<NodeId, String> addresses = new TreeMap<>();
+    for (NodeId member : members.members()) {
+      Address address = leader.addressOf(member);
+      if (address != null && !members.addresses().containsKey(member)) {
+        addresses.put(member, address.toString());
+      }
+    }
+    return addresses;
+  }
+
+  /// Requests a change that keeps the voters, unless nothing would change.
+  private void request(
+      SimulatedNode leader,
+      Configuration members,
+      SortedSet<NodeId> learners,
+      SortedSet<NodeId> joining,
+      SortedMap<NodeId, String> addresses) {
+    addresses.entrySet().removeIf(it -> it.getValue().equals(members.addresses().get(it.getKey())));
+    if (!learners.equals(members.learners()) || !addresses.isEmpty()) {
+      world.note(leader.id(), leader.id() + " is asked to record " + joining + " and " + addresses);
+      leader.change(
+          members, new MembershipChange(members.voters(), learners, joining, addresses), _ -> {});
+    }
+  }
+}

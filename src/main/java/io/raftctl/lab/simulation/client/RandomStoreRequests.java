@@ -1,0 +1,96 @@
+package io.raftctl.lab.simulation.client;
+
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Draws requests to the store. They write only a few keys, so that many requests affect the same
+/// key, and read the keys of all clients.
+final class RandomStoreRequests {
+  private static final int KEYS = 5;
+  private static final List<Request.Target> TARGETS =
+      List.of(Request.Target.values()).subList(1, Request.Target.values().length);
+
+  private final RandomGenerator random;
+
+  /// A revision that the client knows.
+  private final long known;
+
+  RandomStoreRequests(RandomGenerator random, long known) {
+    this.random = random;
+    this.known = known;
+  }
+
+  /// Whether requests of the store's clients, their leases or their locks may change this key.
+  static boolean mayWrite(String key) {
+    return key.startsWith("s") || key.startsWith("lease ") || key.startsWith("lock");
+  }
+
+  private Bytes key() {
+    return Bytes.of("s" + random.nextInt(KEYS));
+  }
+
+  /// One key, some keys, or the keys of all clients.
+  KeyRange keys() {
+    return switch (random.nextInt(3)) {
+      case 0 -> KeyRange.key(key());
+      case 1 -> KeyRange.prefix(Bytes.of("s"));
+      default -> KeyRange.from(Bytes.of("a"));
+    };
+  }
+
+  /// A revision from 1 to `newest`, often one of the last ten.
+  long revision(long newest) {
+    long age = random.nextBoolean() ? random.nextLong(10) : random.nextLong(newest);
+    return Math.max(1, newest - age);
+  }
+
+  /// @param value differs from those of all other requests
+  Request.Put put(String value) {
+    return new Request.Put(key(), Bytes.of(value), 0, random.nextBoolean(), false, false);
+  }
+
+  Request.DeleteRange delete() {
+    Bytes first = key();
+    KeyRange keys = random.nextBoolean() ? KeyRange.key(first) : new KeyRange(first, key());
+    return new Request.DeleteRange(keys, random.nextBoolean());
+  }
+
+  /// A transaction with up to two comparisons. If they succeed, it changes one or two keys,
+  /// otherwise one.
+  Request.Txn txn(String value) {
+    List<Request.Compare> compares = new ArrayList<>();
+    for (int left = random.nextInt(3); left > 0; left--) {
+      compares.add(compare());
+    }
+    Request.Range read = Request.Range.of(keys());
+    Request.Put put = put(value);
+    Bytes other = key();
+    Request.Operation second =
+        other.equals(put.key()) ? read : new Request.DeleteRange(KeyRange.key(other), true);
+    return new Request.Txn(compares, List.of(read, put, second, read), List.of(put, read));
+  }
+
+  private Request.Compare compare() {
+    Request.Target target = TARGETS.get(random.nextInt(TARGETS.size()));
+    Request.Relation[] relations = Request.Relation.values();
+    long number =
+        switch (target) {
+          case VERSION, LEASE -> random.nextInt(3);
+          default -> revision(Math.max(1, known));
+        };
+    return new Request.Compare(
+        KeyRange.key(key()),
+        target,
+        relations[random.nextInt(relations.length)],
+        target == Request.Target.VALUE ? 0 : number,
+        target == Request.Target.VALUE ? Bytes.of("5") : Bytes.EMPTY);
+  }
+
+  Request.Compact compact() {
+    return new Request.Compact(Math.max(1, known - random.nextInt(20)));
+  }
+}

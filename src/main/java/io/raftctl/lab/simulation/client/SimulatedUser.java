@@ -1,0 +1,128 @@
+package io.raftctl.lab.simulation.client;
+
+import io.raftctl.api.RequestId;
+import io.raftctl.client.logic.Retries;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.node.Answer;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.Entrance;
+import io.raftctl.statemachine.access.KeyGrant;
+import io.raftctl.statemachine.access.UserChange;
+import io.raftctl.statemachine.access.UserChange.Kind;
+import io.raftctl.statemachine.access.UserTable;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/// An operator who turns Auth on, gives a user a key, and takes the permission away again. From
+/// then on, no node may apply a write of this user or answer a read, however far it is behind.
+final class SimulatedUser {
+  private static final Bytes KEY = Bytes.of("user");
+  private static final int ROUNDS = 12;
+  private static final Duration PAUSE = Duration.ofMillis(150);
+
+  private final StoreClients clients;
+  private final ClientProcess process;
+  private final String name;
+  private final KeyGrant grant = KeyGrant.of(KeyGrant.Kind.READ_WRITE, KEY.toArray(), new byte[0]);
+
+  SimulatedUser(StoreClients clients, ClientProcess process, String name) {
+    this.clients = clients;
+    this.process = process;
+    this.name = name;
+  }
+
+  void begin() {
+    change(
+        List.of(
+            new UserChange(Kind.USER_ADD, UserTable.ROOT, ""),
+            new UserChange(Kind.USER_GRANT_ROLE, UserTable.ROOT, UserTable.ROOT),
+            new UserChange(Kind.AUTH_ENABLE, "", "key"),
+            new UserChange(Kind.USER_ADD, name, ""),
+            new UserChange(Kind.ROLE_ADD, name, ""),
+            new UserChange(Kind.USER_GRANT_ROLE, name, name),
+            new UserChange(Kind.ROLE_GRANT_PERMISSION, name, "", grant)),
+        () -> send(process.anyNode(), clients.leased(KEY, 0), this::revoke, this::revoke));
+  }
+
+  private void revoke() {
+    UserChange revocation =
+        process.random.nextBoolean()
+            ? new UserChange(Kind.ROLE_REVOKE_PERMISSION, name, "", grant)
+            : new UserChange(Kind.USER_DELETE, name, "");
+    change(List.of(revocation), () -> tryAllNodes(ROUNDS));
+  }
+
+  /// Makes one change after the other, and gives up if the outcome of one is unknown.
+  private void change(List<UserChange> changes, Runnable done) {
+    if (changes.isEmpty()) {
+      done.run();
+      return;
+    }
+    RequestId id = new RequestId(clients.world().nextSession(), 1);
+    process.callLeader(
+        Retries.Kind.COMMAND,
+        process.request(
+            Entrance.RAFTCTL,
+            (services, caller) -> {
+              CompletableFuture<Answer> answer = new CompletableFuture<>();
+              services
+                  .commands()
+                  .submit(caller.withWriteId(id), changes.getFirst(), answer::complete);
+              return answer.thenAccept(
+                  outcome -> {
+                    if (!(outcome instanceof Answer.Done)) {
+                      throw services.commands().problem(outcome);
+                    }
+                  });
+            }),
+        _ -> change(changes.subList(1, changes.size()), done),
+        _ -> {});
+  }
+
+  private void tryAllNodes(int rounds) {
+    if (rounds == 0 || clients.stopped()) {
+      return;
+    }
+    // As the manual says, a node that has never known a user does not wait for its log.
+    if (clients.world().machines().stream().allMatch(node -> node.accessCopy.users().isUsed())) {
+      clients.world().coverage().reach(Mark.USER_REVOKED);
+      for (SimulatedNode node : clients.world().machines()) {
+        Request put = clients.leased(KEY, 0);
+        clients.history().refused(put);
+        Request request = process.random.nextBoolean() ? put : Request.Range.of(KeyRange.key(KEY));
+        Runnable answered =
+            () -> {
+              throw new Violation(
+                  "users: node %s has answered %s for %s after the revocation"
+                      .formatted(node.id(), request, name));
+            };
+        send(node, request, answered, () -> {});
+      }
+    }
+    process.after(PAUSE, () -> tryAllNodes(rounds - 1));
+  }
+
+  private void send(SimulatedNode node, Request request, Runnable done, Runnable failed) {
+    CertifiedName certificate =
+        new CertifiedName(List.of(), List.of(name), List.of(), Set.of(), name);
+    Credentials client = new Credentials(certificate, null, true);
+    process
+        .request(
+            Entrance.ETCD,
+            (services, unknown) -> {
+              Caller caller = services.admit(client, unknown);
+              return services.store().execute(caller, request, Result.class);
+            })
+        .to(node, process.timeout, _ -> done.run(), _ -> failed.run());
+  }
+}

@@ -1,0 +1,364 @@
+package io.raftctl.lab.simulation.client;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.RequestId;
+import io.raftctl.client.ClientSession;
+import io.raftctl.client.Outcome;
+import io.raftctl.client.logic.Retries;
+import io.raftctl.lab.simulation.invariants.LockHistory;
+import io.raftctl.lab.simulation.invariants.ShownStates;
+import io.raftctl.lab.simulation.invariants.StoreHistory;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.invariants.WatchCheck;
+import io.raftctl.lab.simulation.node.NodeRun;
+import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.script.StoreRequest;
+import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.world.World;
+import io.raftctl.node.Answer;
+import io.raftctl.raft.NodeId;
+import io.raftctl.service.Caller;
+import io.raftctl.service.CommandService;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.store.LeaseService;
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.session.RequestHeader;
+import io.raftctl.statemachine.session.SessionLimits;
+import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.keyspace.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/// Clients that use the store with revisions through the service layer, and check every answer.
+/// Some write like raftctl, which searches for the leader. Others write like clients of etcd, at
+/// any node, which passes the request on.
+///
+/// [StoreHistory] knows the right answer at each revision. In addition, an answer must not be older
+/// than one that had arrived before the request was sent.
+public final class StoreClients {
+  /// The time in which watches must report the last events, and nodes must answer the last
+  /// requests, once all nodes agree. A watch may be at a removed node, and must first give it up.
+  private static final long END_MICROS = 30_000_000;
+
+  private static final int LOCKS = 4;
+  private static final int CANDIDATES = 3;
+  private static final int USERS_MAX = 2;
+
+  private final World world;
+  private final SimulatedClients clients;
+  private final long seed;
+  private final StoreHistory history;
+  private final ShownStates shown = new ShownStates("revision");
+  private final List<SimulatedWatch> watches = new ArrayList<>();
+  private final SortedMap<String, LockHistory> locks = new TreeMap<>();
+
+  /// The highest revision in any answer so far.
+  private long answered;
+
+  private long values;
+  private int users;
+
+  StoreClients(World world, SimulatedClients clients, long seed) {
+    this.world = world;
+    this.clients = clients;
+    this.seed = seed;
+    this.history = new StoreHistory(world.safety());
+  }
+
+  /// Starts a client with one request. It does nothing until the cluster has revisions.
+  ///
+  /// @param name identifies the request
+  void send(String name, StoreRequest kind) {
+    if (world.config().core().appliesAsync() || history().revision() == 0) {
+      return;
+    }
+    world.useStore();
+    RandomGenerator random = RandomSources.of(seed, "request " + name);
+    ClientProcess process = new ClientProcess(world, random);
+    RandomStoreRequests requests = new RandomStoreRequests(random, answered);
+    switch (kind) {
+      case PUT -> write(process, requests.put(unique(name)), _ -> {});
+      case DELETE -> write(process, requests.delete(), _ -> {});
+      case TXN -> write(process, requests.txn(unique(name)), _ -> {});
+      case COMPACT -> write(process, requests.compact(), _ -> {});
+      case READ -> read(process, requests);
+      case WATCH -> watch(process, requests, name);
+      case LEASE -> new SimulatedLease(this, process, name).begin();
+      case USER -> {
+        if (keepsSessions() && ++users <= USERS_MAX) {
+          new SimulatedUser(this, process, "user" + name).begin();
+        }
+      }
+      case HISTORY -> world.keepHistory();
+      case LOCK -> compete("lock" + random.nextInt(LOCKS), random);
+    }
+  }
+
+  /// A value that no other request writes.
+  private String unique(String name) {
+    return name + "." + ++values;
+  }
+
+  /// A put with a value that no other request writes.
+  Request.Put leased(Bytes key, long lease) {
+    return new Request.Put(key, Bytes.of(unique("")), lease, false, false, false);
+  }
+
+  World world() {
+    return world;
+  }
+
+  /// Whether the clients have stopped sending new requests.
+  boolean stopped() {
+    return clients.stopped();
+  }
+
+  /// The highest revision in any answer so far.
+  long answered() {
+    return answered;
+  }
+
+  ShownStates shown() {
+    return shown;
+  }
+
+  /// The history with all entries that any node has applied.
+  StoreHistory history() {
+    long applied = 0;
+    for (NodeId id : world.nodes()) {
+      applied = Math.max(applied, world.node(id).appliedIndex());
+    }
+    history.advance(applied);
+    return history;
+  }
+
+  /// Writes in one of the two ways.
+  ///
+  /// @param done not called if the write fails
+  void write(ClientProcess process, Request request, Consumer<Result> done) {
+    if (process.random.nextBoolean()) {
+      submit(process, request, done);
+    } else {
+      writeAt(process.anyNode(), process, request, done);
+    }
+  }
+
+  /// Writes like raftctl: as a command with a request id, which is sent until the time is over.
+  ///
+  /// @param done not called if the write fails
+  void submit(ClientProcess process, Request request, Consumer<Result> done) {
+    ClientSession session = process.session();
+    RequestId id = session.next();
+    long floor = answered;
+    process.callLeader(
+        Retries.Kind.COMMAND,
+        process.request(
+            Entrance.RAFTCTL,
+            (services, caller) -> {
+              RequestHeader header =
+                  new RequestHeader(id, session.since(), session.settledBelow(), 0);
+              return submit(services.commands(), caller, header, request);
+            }),
+        reply -> {
+          session.settle(id);
+          try {
+            done.accept(written(request, Result.of(reply), floor));
+          } catch (StoreException refusal) {
+            // The history checks whether it was justified.
+          }
+        },
+        problem -> {
+          if (session.giveUp(id, problem) instanceof Outcome.NotApplied) {
+            history().refused(request);
+          }
+        });
+  }
+
+  private static CompletableFuture<Reply> submit(
+      CommandService commands, Caller caller, RequestHeader header, Request request) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    commands.submit(caller, header, RequestFormat.encode(request), answer::complete);
+    return answer.thenApply(
+        outcome -> {
+          if (outcome instanceof Answer.Done done) {
+            return done.reply();
+          }
+          throw commands.problem(outcome);
+        });
+  }
+
+  /// Writes like a client of etcd, in one attempt. Half of these writes have an id, so that the
+  /// node may repeat them. That needs a session which does not expire meanwhile.
+  private void writeAt(
+      SimulatedNode node, ClientProcess process, Request request, Consumer<Result> done) {
+    RequestId id =
+        keepsSessions() && process.random.nextBoolean()
+            ? new RequestId(world.nextSession(), 1)
+            : null;
+    long floor = answered;
+    process
+        .request(
+            Entrance.ETCD,
+            (services, caller) ->
+                services.store().execute(caller.withWriteId(id), request, Result.class))
+        .to(
+            node,
+            process.timeout,
+            result -> done.accept(written(request, result, floor)),
+            failure -> {
+              if (id == null && failure.isTemporary()) {
+                history().refused(request);
+              }
+            });
+  }
+
+  private boolean keepsSessions() {
+    return world.config().core().sessions().equals(SessionLimits.DEFAULT);
+  }
+
+  private Result written(Request request, Result result, long floor) {
+    history().checkResult(request, result);
+    sees(result.revision(), floor);
+    return result;
+  }
+
+  private void sees(long revision, long floor) {
+    Violation.unless(
+        revision >= floor,
+        "real time: the store answered with revision %d after an answer with %d",
+        revision,
+        floor);
+    answered = Math.max(answered, revision);
+  }
+
+  /// A call that renews a lease.
+  static ClientProcess.Call<LeaseService.State> renewal(ClientProcess process, long lease) {
+    return process.request(
+        Entrance.HTTP, (services, caller) -> services.store().leases().renew(caller, lease));
+  }
+
+  /// Reads the newest keys, the oldest ones and others at one node, and the local keys of each.
+  private void read(ClientProcess process, RandomStoreRequests requests) {
+    Request.Range range = Request.Range.of(requests.keys());
+    long newest = history.revision();
+    long oldest = Math.clamp(history.compacted(), 1, newest);
+    SimulatedNode chosen = process.anyNode();
+    for (long revision : new long[] {0, oldest, requests.revision(newest)}) {
+      read(process, range.at(revision), false).to(chosen, process.timeout, _ -> {}, _ -> {});
+    }
+    for (NodeId node : world.nodes()) {
+      read(process, range, true).to(world.node(node), process.timeout, _ -> {}, _ -> {});
+    }
+  }
+
+  /// A call that reads, and checks the answer.
+  ///
+  /// @param isLocal whether the node may answer from its own keys, as for etcd's `serializable`
+  ClientProcess.Call<Result.Range> read(
+      ClientProcess process, Request.Range range, boolean isLocal) {
+    ClientProcess.Call<Result.Range> read =
+        process.request(
+            Entrance.HTTP,
+            (services, caller) ->
+                isLocal
+                    ? services.store().readStale(caller, range, Result.Range.class)
+                    : services.store().execute(caller, range, Result.Range.class));
+    return (node, limit, done, failed) -> {
+      long floor = isLocal ? 0 : answered;
+      long shownBefore = shown.by(node.id());
+      read.to(
+          node,
+          limit,
+          result -> {
+            sees(result.revision(), floor);
+            shown.answers(node.id(), shownBefore, result.revision());
+            history().checkRead(range, result);
+            done.accept(result);
+          },
+          failure -> {
+            if (failure.code() == ErrorCode.EXPIRED) {
+              history().checkCompacted("store", range.revision());
+            }
+            failed.accept(failure);
+          });
+    };
+  }
+
+  /// Most watches begin with the next change, and their client writes without waiting for the
+  /// confirmation.
+  private void watch(ClientProcess process, RandomStoreRequests requests, String name) {
+    long from = process.random.nextInt(3) == 0 ? 1 + answered : 0;
+    SimulatedWatch watch = new SimulatedWatch(this, process, requests.keys(), from);
+    watches.add(watch);
+    SimulatedNode node = process.anyNode();
+    WatchCheck.Start start = watch.begin(node);
+    if (from == 0) {
+      writeAt(node, process, requests.put(unique(name)), put -> start.precedes(put.revision()));
+    }
+  }
+
+  /// Several clients ask for a lock.
+  private void compete(String name, RandomGenerator random) {
+    LockHistory holders = locks.computeIfAbsent(name, _ -> new LockHistory());
+    for (int i = 0; i < CANDIDATES; i++) {
+      new SimulatedCandidate(this, new ClientProcess(world, random), name, holders).begin();
+    }
+  }
+
+  /// Checks a cluster that agrees under a leader: watches report everything, the budgets return to
+  /// zero, and leases end.
+  ///
+  /// @param pass lets time pass
+  public void checkAtEnd(LongConsumer pass) {
+    if (!world.isStoreUsed()) {
+      return;
+    }
+    long newest = history().revision();
+    watches.forEach(SimulatedWatch::resume);
+    awaitNone(() -> closeComplete(newest), END_MICROS, pass, "watch: events are missing for %s");
+    awaitNone(this::budgetsInUse, END_MICROS, pass, "budget: all clients are gone, but %s remain");
+    awaitNone(
+        () -> history().leases(),
+        SimulatedLease.SILENT_MICROS_MAX,
+        pass,
+        "lease: %s still exist under a leader, though no client renews them");
+  }
+
+  /// Closes the watches that have all events up to a revision, because others may wait for their
+  /// memory.
+  ///
+  /// @return the other watches
+  private List<SimulatedWatch> closeComplete(long revision) {
+    watches.removeIf(watch -> watch.closeIfComplete(revision));
+    return watches;
+  }
+
+  private List<String> budgetsInUse() {
+    List<String> inUse = new ArrayList<>();
+    for (NodeId id : world.nodes()) {
+      NodeRun run = world.node(id).run();
+      if (run != null) {
+        inUse.addAll(run.services.budgetUse.inUse());
+      }
+    }
+    return inUse;
+  }
+
+  private void awaitNone(Supplier<List<?>> left, long micros, LongConsumer pass, String violation) {
+    long deadline = world.nowMicros() + micros;
+    while (!left.get().isEmpty()) {
+      Violation.unless(world.nowMicros() < deadline, violation, left.get());
+      pass.accept(100_000);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.raftctl.lab.simulation.client;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
+import io.raftctl.lab.simulation.node.NodeRun;
+import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.node.SimulatedServices;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.RequestStream;
+import io.raftctl.service.budget.Budget;
+import io.raftctl.service.budget.RequestMemory;
+import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.WatchOptions;
+import io.raftctl.service.store.WatchReply;
+import io.raftctl.service.store.WatchRequest;
+import io.raftctl.store.keyspace.KeyRange;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// The stream of one watch between a client and the production [WatchService] of a node. Its
+/// replies wait in their order until the client reads them.
+final class WatchConnection implements ReplyStream<WatchReply> {
+  /// The node sends no more while this many replies are unread.
+  private static final int UNREAD_MAX = 2;
+
+  /// A node has memory for nine such streams.
+  private static final long STREAM_BYTES = 20 << 10;
+
+  /// A node keeps compacted events only for a second, so a client that reads late may miss them.
+  private static final Duration STALL = Duration.ofMillis(500);
+
+  private static final WatchOptions OPTIONS = new WatchOptions(true, true, true, false, true);
+
+  final SimulatedNode node;
+
+  private final ClientProcess client;
+  private final @Nullable NodeRun run;
+  private final Deque<WatchReply> unread = new ArrayDeque<>();
+
+  /// [NodeRun#disturbances] when the connection was opened.
+  private final long disturbances;
+
+  private Runnable onReply = () -> {};
+  private boolean hasReported;
+
+  /// The time at which the node stopped sending, because the client did not read.
+  private long blockedNanos;
+
+  private boolean wasStalled;
+  private @Nullable Throwable failure;
+
+  /// Null unless the node serves the stream. The same holds for its memory.
+  private @Nullable RequestStream<WatchRequest> stream;
+
+  private Budget.@Nullable Hold memory;
+
+  /// Asks for a watch and for a progress report, as `raftctl watch` does.
+  ///
+  /// @param from the first revision; 0 for the changes after the request
+  WatchConnection(ClientProcess client, SimulatedNode node, KeyRange keys, long from) {
+    this.client = client;
+    this.node = node;
+    NodeRun at = node.run();
+    this.run = at;
+    this.disturbances = at == null ? 0 : at.disturbances;
+    if (at == null) {
+      failure = new RequestException(ClientProcess.REFUSED.problem());
+    } else if (client.reaches(node)) {
+      client.deliver(at, () -> open(at.services, new WatchRequest.Create(0, keys, from, OPTIONS)));
+    }
+  }
+
+  private void open(SimulatedServices services, WatchRequest.Create create) {
+    Budget.Account account = services.newAccount();
+    memory = services.tryOpenStream(account, STREAM_BYTES);
+    if (memory == null) {
+      end(new RequestException(ErrorCode.UNAVAILABLE, "no memory for a stream", ""));
+      return;
+    }
+    services.budgetUse.taken(Share.STREAMS, STREAM_BYTES);
+    Caller caller =
+        SimulatedServices.caller(Entrance.HTTP, client.timeout)
+            .withMemory(new RequestMemory(account));
+    RequestStream<WatchRequest> opened = services.store().watches().open(caller, this);
+    stream = opened;
+    opened.onRequest(create);
+    opened.onRequest(new WatchRequest.Progress());
+  }
+
+  @Override
+  public boolean isReady() {
+    return unread.size() < UNREAD_MAX;
+  }
+
+  @Override
+  public void send(WatchReply reply) {
+    unread.add(reply);
+    blockedNanos = unread.size() == UNREAD_MAX ? client.nanos() : blockedNanos;
+    onReply.run();
+  }
+
+  @Override
+  public void requestNext() {} // Both requests arrive together.
+
+  @Override
+  public void end(@Nullable Throwable cause) {
+    failure = cause == null ? new RequestException(Refusal.WATCH_CANCELED) : cause;
+    onReply.run();
+  }
+
+  /// Sets the action for each further reply, and for the end. It must only plan an event.
+  void onReply(Runnable action) {
+    onReply = action;
+  }
+
+  /// Whether [#read] has a result now. A crash of the node ends the stream.
+  boolean isReadable() {
+    return client.reaches(node) && (!unread.isEmpty() || failure != null || !isNodeAlive());
+  }
+
+  private boolean isNodeAlive() {
+    return run != null && node.isCurrent(run);
+  }
+
+  /// @throws RequestException if the stream has ended
+  WatchReply read() {
+    if (unread.isEmpty()) {
+      throw SimulatedServices.problem(
+          failure == null ? new RequestException(Refusal.CONNECTION_LOST) : failure);
+    }
+    wasStalled |= !isReady() && client.nanos() - blockedNanos > STALL.toNanos();
+    if (!isReady() && run != null && stream != null) {
+      client.deliver(run, stream::onReady);
+    }
+    WatchReply reply = unread.remove();
+    hasReported |= reply instanceof WatchReply.Events || reply instanceof WatchReply.Progress;
+    return reply;
+  }
+
+  /// Whether nothing has disturbed the watch: it has begun to report, the client has read all
+  /// replies without a long delay, and the node has neither crashed, paused nor loaded a snapshot.
+  boolean isServing() {
+    boolean isCalm = run != null && isNodeAlive() && run.disturbances == disturbances;
+    return isCalm && hasReported && !wasStalled && unread.isEmpty();
+  }
+
+  /// The oldest revision that the node can report now.
+  long oldestRevision() {
+    return run == null ? 0 : run.services.store().localKeys().watchableRevision();
+  }
+
+  /// The node notices this also behind a cut link, as it does by its keep-alive probes.
+  void close() {
+    NodeRun at = run;
+    if (at != null) {
+      client.deliver(at, () -> release(at.services));
+    }
+  }
+
+  private void release(SimulatedServices services) {
+    if (stream != null && memory != null) {
+      stream.onCancel();
+      services.budgetUse.returned(Share.STREAMS, STREAM_BYTES);
+      memory.close();
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.raftctl.lab.simulation.node;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.world.World;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.service.Caller;
+import io.raftctl.service.Credentials;
+import io.raftctl.service.LeaderForwarder.Forwarding;
+import io.raftctl.service.RequestException;
+import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.LeaseService;
+import io.raftctl.service.store.StoreService;
+import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.keyspace.Result;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/// Carries the requests that a node passes on to the leader, and their answers, over the simulated
+/// network. A lost message breaks the connection, which the node notices. Behind a cut link, or if
+/// the leader crashes, the request gets no answer until its time is over.
+final class SimulatedLeaderLink implements LeaderLink {
+  private static final long REQUEST_BYTES = 1 << 10;
+
+  private final SimulatedNode node;
+  private final NodeRun run;
+  private final World world;
+
+  SimulatedLeaderLink(SimulatedNode node, NodeRun run) {
+    this.node = node;
+    this.run = run;
+    this.world = node.world();
+  }
+
+  @Override
+  public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
+    return send(to, (store, caller) -> store.execute(caller, request, Result.class));
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
+    return send(to, (store, caller) -> store.leases().renew(caller, lease));
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.State> timeToLive(
+      Forwarding to, long lease, boolean withKeys) {
+    return send(to, (store, caller) -> store.leases().timeToLive(caller, lease, withKeys));
+  }
+
+  @Override
+  public CompletableFuture<LeaseService.Listing> leases(Forwarding to) {
+    return send(to, (store, caller) -> store.leases().list(caller));
+  }
+
+  private <A> CompletableFuture<A> send(
+      Forwarding to, BiFunction<StoreService, Caller, CompletableFuture<A>> request) {
+    NodeRun leader = world.node(to.leader()).run();
+    if (leader == null) {
+      return CompletableFuture.failedFuture(
+          new RequestException(ErrorCode.UNAVAILABLE, "the leader cannot be reached", ""));
+    }
+    world.coverage().reach(Mark.REQUEST_PASSED_ON);
+    CompletableFuture<A> answer = new CompletableFuture<>();
+    Runnable broken =
+        () -> answer.completeExceptionally(new RequestException(Refusal.CONNECTION_LOST));
+    Runnable lost = () -> run.plan(0, broken);
+    Consumer<Runnable> back =
+        reply -> world.carry(to.leader(), node.id(), () -> run.plan(0, reply), lost);
+    Caller caller = to.caller();
+    CertifiedName certificate = CertifiedName.ofNode(node.id().value(), List.of());
+    Credentials client =
+        new Credentials(certificate, null, false, true, caller.permissions().user(), null);
+    Runnable serve =
+        () ->
+            leader.services.answer(
+                REQUEST_BYTES,
+                caller,
+                (services, choices) ->
+                    request.apply(services.store(), services.admit(client, choices).passingOn("")),
+                result -> back.accept(() -> answer.complete(result)),
+                problem -> back.accept(() -> answer.completeExceptionally(problem)));
+    world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);
+    run.services.after(caller.timeout(), broken);
+    return answer;
+  }
+}

@@ -1,0 +1,403 @@
+package io.raftctl.lab.simulation.world;
+
+import io.raftctl.api.Address;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.WorldConfig;
+import io.raftctl.lab.simulation.coverage.ClusterStates;
+import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.invariants.Safety;
+import io.raftctl.lab.simulation.node.MachineFailure;
+import io.raftctl.lab.simulation.node.NodeRun;
+import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.observers.ClientHistory;
+import io.raftctl.lab.simulation.observers.MessageText;
+import io.raftctl.lab.simulation.observers.MessageText.Way;
+import io.raftctl.lab.simulation.observers.RunEvents;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.time.Schedule;
+import io.raftctl.lab.simulation.time.Trace;
+import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
+import io.raftctl.node.NodeLoop;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.Message;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes of a simulation with their time, network and disks. Other classes inject faults and
+/// send requests.
+public final class World {
+  /// [io.raftctl.lab.simulation.client.SimulatedClients] numbers its sessions below this one.
+  private static final long FIRST_SESSION = 1L << 32;
+
+  private final WorldConfig config;
+  private final RunObservers observers;
+  private final InjectedBug injectedBug;
+  private final Schedule schedule = new Schedule();
+  private final Trace trace;
+  private final List<NodeId> ids = new ArrayList<>();
+  private final TreeMap<NodeId, Address> settings = new TreeMap<>();
+  private final TreeMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
+  private final List<SimulatedNode> machines;
+  private final Safety safety;
+  private final ClusterStates states;
+  private final SimulatedNetwork network;
+  private long syncMicrosMax;
+  private long nextSession = FIRST_SESSION;
+  private boolean isStoreUsed;
+  private boolean keepsHistory;
+
+  public World(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
+    this.config = config;
+    this.observers = observers;
+    this.injectedBug = injectedBug.in(this);
+    trace = new Trace(schedule, observers.trace());
+    syncMicrosMax = config.disks().syncMicrosMax();
+    for (int node = 1; node <= config.nodes() + config.spares(); node++) {
+      ids.add(new NodeId(Integer.toString(node)));
+    }
+    safety = new Safety(ids, this.injectedBug.harms() == null);
+    states = new ClusterStates(ids, observers.coverage());
+    for (NodeId id : ids) {
+      nodes.put(id, new SimulatedNode(id, this, RandomSources.of(seed, "node " + id)));
+    }
+    machines = List.copyOf(nodes.values());
+    voters().forEach(id -> settings.put(id, node(id).address()));
+    network = new SimulatedNetwork(seed, schedule, config.links(), this::deliver, this::lost);
+    machines.stream()
+        .filter(it -> it.failure() == MachineFailure.STARVED)
+        .forEach(it -> network.loseBulkTo(it.id()));
+  }
+
+  public SimulatedNetwork network() {
+    return network;
+  }
+
+  public Trace trace() {
+    return trace;
+  }
+
+  /// By id, ascending.
+  public List<SimulatedNode> machines() {
+    return machines;
+  }
+
+  public SimulatedNode anyNode(RandomGenerator random) {
+    return machines.get(random.nextInt(machines.size()));
+  }
+
+  /// The first node that believes that it leads.
+  public Optional<SimulatedNode> anyLeader() {
+    return machines.stream().filter(SimulatedNode::leads).findFirst();
+  }
+
+  /// The machine of a node.
+  public SimulatedNode node(NodeId id) {
+    SimulatedNode node = nodes.get(id);
+    if (node == null) {
+      throw new AssertionError("there is no node " + id);
+    }
+    return node;
+  }
+
+  /// The number of events so far.
+  public long steps() {
+    return schedule.done();
+  }
+
+  /// Runs all events up to this time. The events themselves check the invariants.
+  public void runUntil(long micros) {
+    while (schedule.runNext(micros)) {
+      // Each call runs one event.
+    }
+  }
+
+  /// Runs the next event; false if there is none up to this time.
+  public boolean runNext(long untilMicros) {
+    return schedule.runNext(untilMicros);
+  }
+
+  /// Plans an action from outside the world.
+  public void fromOutside(long delayMicros, Runnable action) {
+    schedule.fromOutside(delayMicros, action);
+  }
+
+  /// Limits the duration of syncs from now on.
+  public void limitSyncs(long micros) {
+    syncMicrosMax = micros;
+  }
+
+  /// Whether a node that should join can never catch up.
+  public boolean hasFailedJoiner() {
+    return !machines.stream().allMatch(SimulatedNode::canWork);
+  }
+
+  /// A node that has moved meanwhile does not get the message.
+  private void deliver(Packet packet) {
+    SimulatedNode node = nodes.get(packet.message().to());
+    if (node != null && node.address().equals(packet.receiver())) {
+      if (node.running()) {
+        trace.keep(node.id().value(), new MessageText(Way.RECEIVES, packet.message()));
+        observers.events().receives(nowMicros(), packet.message());
+      } else {
+        observers.events().loses(nowMicros(), packet.message());
+      }
+      node.receive(packet);
+    }
+  }
+
+  private void lost(Message message) {
+    trace.show(message.from().value(), new MessageText(Way.LOSES, message));
+    observers.events().loses(nowMicros(), message);
+  }
+
+  /// Tells a node the address of another one. If the nodes are far apart, the answer also measures
+  /// the distance.
+  private void introduce(SimulatedNode from, Address at, NodeId to, Address there, long sent) {
+    SimulatedNode node = nodes.get(to);
+    if (node != null && node.address().equals(there)) {
+      node.learnAddress(from.id(), at);
+      if (config.links().areLong()) {
+        carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
+      }
+    }
+  }
+
+  private static void measured(SimulatedNode node, NodeId peer, long micros) {
+    NodeRun run = node.run();
+    if (run != null) {
+      run.roundTrips.add(peer, Duration.ofNanos(1_000 * micros));
+    }
+  }
+
+  public WorldConfig config() {
+    return config;
+  }
+
+  /// All nodes, ascending.
+  public List<NodeId> nodes() {
+    return ids;
+  }
+
+  /// The nodes of the initial cluster, ascending.
+  public List<NodeId> voters() {
+    return ids.subList(0, config.nodes());
+  }
+
+  /// The initial addresses of the nodes in [#voters()]. Each of these nodes gets them at its start.
+  public SortedMap<NodeId, Address> settings() {
+    return settings;
+  }
+
+  /// The machine with this address, or null.
+  public @Nullable SimulatedNode at(Address address) {
+    return machines.stream()
+        .filter(node -> node.address().equals(address))
+        .findFirst()
+        .orElse(null);
+  }
+
+  public Safety safety() {
+    return safety;
+  }
+
+  /// The counts of the reached states.
+  public Coverage coverage() {
+    return observers.coverage();
+  }
+
+  /// The requests of clients and their answers.
+  public ClientHistory history() {
+    return observers.history();
+  }
+
+  /// Reports the events of this world to a listener.
+  public RunEvents events() {
+    return observers.events();
+  }
+
+  /// Records the state of a node after a turn, or after the node has ended.
+  ///
+  /// @param loop null if it is down
+  public void seen(NodeId node, @Nullable NodeLoop loop) {
+    if (loop == null) {
+      states.seen(node, null);
+      observers.events().crashes(nowMicros(), node);
+    } else {
+      states.seen(node, loop.raft());
+      observers.events().turned(nowMicros(), node);
+      HarmWatch harms = injectedBug.harms();
+      if (harms != null) {
+        harms.turned(loop.raft());
+      }
+    }
+  }
+
+  public InjectedBug injectedBug() {
+    return injectedBug;
+  }
+
+  public long nowMicros() {
+    return schedule.nowMicros();
+  }
+
+  /// Plans an event.
+  public void after(long delayMicros, Runnable action) {
+    schedule.after(delayMicros, action);
+  }
+
+  /// Sends a message over the network.
+  public void send(Packet packet) {
+    Message message = injectedBug.sent(packet.message());
+    if (!injectedBug.sends(message)) {
+      return;
+    }
+    safety.sent(message);
+    trace.mix(message.hashCode());
+    trace.keep(message.from().value(), new MessageText(Way.SENDS, message));
+    observers.events().sends(nowMicros(), message);
+    network.send(packet.with(message));
+  }
+
+  /// Whether others could commit the entries of this leader: a majority without it runs on disks
+  /// that have room and do not hang.
+  public boolean othersTakeEntries(Raft leader) {
+    return leader.members().decided(it -> !it.equals(leader.id()) && node(it).takesEntries());
+  }
+
+  /// Whether a node may get another address now. The log must contain the current addresses of all
+  /// members: two nodes that move at the same time might never find each other.
+  public boolean mayMove(SimulatedNode mover) {
+    SortedMap<NodeId, String> recorded = safety.members().addresses();
+    return mover.canWork()
+        && recorded.containsKey(mover.id())
+        && safety.members().members().stream()
+            .allMatch(member -> node(member).address().toString().equals(recorded.get(member)));
+  }
+
+  /// Whether a node may lose its disk now, because the others have a majority without it and know
+  /// its incarnation.
+  public boolean mayLoseDisk(SimulatedNode candidate) {
+    // A node without entries cannot distinguish this cluster from a new one. So all others must
+    // have entries, be known to the log and form a majority, and the members must not change.
+    return voters().size() >= 3
+        && config.membersStay()
+        && !config.has(FaultConfig.MOVES)
+        && voters().contains(candidate.id())
+        && voters().stream().allMatch(voter -> safety.disk(voter).lastIndex() > 0)
+        && safety.members().incarnations().keySet().containsAll(voters())
+        && voters().stream().noneMatch(voter -> safety.disk(voter).lacksSnapshot())
+        && machines.stream().allMatch(node -> node.remembers() && !node.lostDisk());
+  }
+
+  /// Sends the address of `from` to the node `to`, if that node has the address `there`.
+  public void introduce(SimulatedNode from, NodeId to, Address there) {
+    Address at = from.address();
+    long sent = nowMicros();
+    carry(from.id(), to, () -> introduce(from, at, to, there, sent), () -> {});
+  }
+
+  /// Whether a node may lose all snapshots that reach the beginning of its log, because other nodes
+  /// can replace them. The log begins after `base`.
+  public boolean mayLoseSnapshot(NodeId loser, EntryId base) {
+    // If members change, all remaining ones must have the entries.
+    boolean stay = config.membersStay();
+    List<NodeId> others = members().stream().filter(member -> !member.equals(loser)).toList();
+    Predicate<NodeId> holds = member -> safety.disk(member).holdsAllUpTo(base);
+    // With an external program, a node needs a leader's marks (ReplyMark) to apply entries, so the
+    // others must be able to elect a leader.
+    boolean canLead = safety.members().decided(it -> !it.equals(loser) && holds.test(it));
+    return machines.stream().noneMatch(SimulatedNode::lostDisk)
+        && others.stream().anyMatch(holds)
+        && (canLead || !config.core().appliesAsync())
+        && (stay || others.stream().allMatch(holds));
+  }
+
+  /// The committed members.
+  private Collection<NodeId> members() {
+    Collection<NodeId> recorded = safety.members().members();
+    return recorded.isEmpty() ? voters() : recorded;
+  }
+
+  /// Whether a node may lose its term and vote now. Two nodes that have lost theirs cannot help
+  /// each other.
+  public boolean mayForget(NodeId forgetful) {
+    return !hasFailedJoiner()
+        && machines.stream()
+            .allMatch(
+                node -> (node.id().equals(forgetful) || node.remembers()) && !node.lostDisk());
+  }
+
+  /// A number for a session or a lease, which differs from all others.
+  public long nextSession() {
+    return nextSession++;
+  }
+
+  /// Whether a client has begun to use the store with revisions.
+  public boolean isStoreUsed() {
+    return isStoreUsed;
+  }
+
+  /// Whether the nodes keep their history as `raftctl etcd` does.
+  public boolean keepsHistory() {
+    return keepsHistory;
+  }
+
+  public void keepHistory() {
+    if (!keepsHistory) {
+      keepsHistory = true;
+      machines().stream()
+          .map(SimulatedNode::run)
+          .filter(Objects::nonNull)
+          .forEach(run -> run.services.keepHistory());
+    }
+  }
+
+  public void useStore() {
+    isStoreUsed = true;
+  }
+
+  /// Sends something other than a message of Raft; see [SimulatedNetwork#carry].
+  public void carry(NodeId from, NodeId to, Runnable arrival, Runnable loss) {
+    network.carry(from, to, arrival, loss);
+  }
+
+  /// Whether the links between two nodes are uncut in both directions.
+  public boolean areLinked(NodeId one, NodeId other) {
+    return !network.isCut(one, other) && !network.isCut(other, one);
+  }
+
+  /// The longest duration of a sync at the moment.
+  public long syncMicrosMax() {
+    return syncMicrosMax;
+  }
+
+  /// Shows an event to the reader of the trace. The hash of the trace does not include it.
+  ///
+  /// @param who a node, a client, or `-`
+  /// @param what its `toString()` is the text
+  public void show(String who, Object what) {
+    trace.show(who, what);
+  }
+
+  /// Adds a line to the trace.
+  public void note(String what) {
+    trace.add(what);
+  }
+
+  /// Adds a line about a node to the trace.
+  public void note(NodeId node, String what) {
+    trace.add(node.value(), what);
+  }
+}
