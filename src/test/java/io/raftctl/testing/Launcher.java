@@ -1,6 +1,6 @@
 package io.raftctl.testing;
 
-import io.raftctl.lab.cluster.NodeTimes;
+import io.raftctl.lab.cluster.directory.NodeTimes;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.lab.cluster.ClusterCertificates;
+import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.raftctl.cli.command;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
-import io.raftctl.lab.cluster.AtExit;
+import io.raftctl.lab.cluster.process.AtExit;
 import io.raftctl.process.StartFailure;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.raftctl.cli.learn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.lab.cluster.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.learn.Course;
 import java.io.IOException;
 import java.nio.file.Files;

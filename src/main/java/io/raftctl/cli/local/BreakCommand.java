@@ -10,7 +10,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.FaultRequests;
 import io.raftctl.lab.script.Times;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.process.InheritedState;
 import java.io.File;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.raftctl.cli.local;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.LocalCluster;
 import java.util.List;
 import java.util.Map;

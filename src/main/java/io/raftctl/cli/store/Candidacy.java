@@ -2,7 +2,7 @@ package io.raftctl.cli.store;
 
 import io.raftctl.cli.command.CommandRun;
 import io.raftctl.client.store.Candidate;
-import io.raftctl.lab.cluster.AtExit;
+import io.raftctl.lab.cluster.process.AtExit;
 
 /// A candidate of this process, and the command that relies on its key. [#close] deletes the key.
 /// If a signal ends the process, the key is deleted too, but only after the command was ended.

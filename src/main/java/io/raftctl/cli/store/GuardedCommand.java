@@ -4,7 +4,7 @@ import io.raftctl.cli.command.CommandRun;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
-import io.raftctl.lab.cluster.Signal;
+import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.lab.repl.PassedSignals;
 import java.util.List;
 import java.util.Map;

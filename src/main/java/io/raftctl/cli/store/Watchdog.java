@@ -3,7 +3,7 @@ package io.raftctl.cli.store;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.Signal;
+import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,15 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.directory.NodeTimes;
+import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.lab.cluster.directory.RunningCluster;
+import io.raftctl.lab.cluster.process.Polling;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

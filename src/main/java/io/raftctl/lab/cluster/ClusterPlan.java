@@ -1,6 +1,8 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.Ports;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 

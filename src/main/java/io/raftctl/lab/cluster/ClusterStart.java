@@ -1,6 +1,12 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.lab.cluster.process.AtExit;
+import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.security.ClientCredentials;
 import java.util.List;
 import java.util.Optional;

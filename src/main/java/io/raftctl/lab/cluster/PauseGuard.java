@@ -1,6 +1,8 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.lab.cluster.process.Signal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.raftctl.lab.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.process.InheritedState;
 import java.io.File;
 import java.io.IOException;

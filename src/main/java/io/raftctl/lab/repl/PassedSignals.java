@@ -1,7 +1,7 @@
 package io.raftctl.lab.repl;
 
-import io.raftctl.lab.cluster.ProcessStat;
-import io.raftctl.lab.cluster.Signal;
+import io.raftctl.lab.cluster.process.ProcessStat;
+import io.raftctl.lab.cluster.process.Signal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jline.utils.Signals;

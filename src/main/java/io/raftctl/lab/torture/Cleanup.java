@@ -4,7 +4,7 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ReadReply;
-import io.raftctl.lab.cluster.AtExit;
+import io.raftctl.lab.cluster.process.AtExit;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

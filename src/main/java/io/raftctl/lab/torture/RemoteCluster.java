@@ -11,7 +11,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.lab.cluster.MachineFaultsClient;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.cluster.observed.ClusterWatch;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.security.ClientCredentials;

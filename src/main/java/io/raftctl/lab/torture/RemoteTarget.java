@@ -8,7 +8,7 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.lab.cluster.ClusterLinks;
 import io.raftctl.lab.cluster.MachineFaultsClient;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.nemesis.Gate;
 import io.raftctl.lab.torture.nemesis.Nemesis;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterDescription;
-import io.raftctl.lab.cluster.ClusterDirectory;
-import io.raftctl.lab.cluster.NodeTimes;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.NodeTimes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,9 @@ package io.raftctl.lab.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.testing.Await;
 import java.nio.file.Path;
 import java.util.OptionalInt;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.security.ClientCredentials;
 import java.nio.file.Files;
 import java.nio.file.Path;

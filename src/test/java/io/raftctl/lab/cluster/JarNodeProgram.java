@@ -1,6 +1,11 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.process.JavaNodeProgram;
+import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.testing.Launcher;
 import java.nio.file.Path;
 import java.util.ArrayList;

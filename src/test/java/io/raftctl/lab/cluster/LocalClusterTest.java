@@ -5,7 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
-import io.raftctl.lab.cluster.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.lab.cluster.process.NodeProgram;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.process.NodeProgram;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -16,6 +16,7 @@ import io.raftctl.client.Outcome;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;

@@ -2,9 +2,9 @@ package io.raftctl.lab.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.lab.cluster.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.ClusterPlan;
-import io.raftctl.lab.cluster.ClusterRegistry;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.scenario.ScenarioCluster;

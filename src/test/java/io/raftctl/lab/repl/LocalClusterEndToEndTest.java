@@ -2,8 +2,8 @@ package io.raftctl.lab.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.lab.cluster.ClusterDescription;
-import io.raftctl.lab.cluster.NodeDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;

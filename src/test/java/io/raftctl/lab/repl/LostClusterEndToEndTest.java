@@ -2,7 +2,7 @@ package io.raftctl.lab.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.lab.cluster.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;

@@ -1,9 +1,9 @@
 package io.raftctl.lab.repl;
 
 import io.raftctl.cli.Shell;
-import io.raftctl.lab.cluster.ClusterDescription;
-import io.raftctl.lab.cluster.ClusterDirectory;
-import io.raftctl.lab.cluster.NodeDescription;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.ProcessRun;

@@ -4,7 +4,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.chart.Span;

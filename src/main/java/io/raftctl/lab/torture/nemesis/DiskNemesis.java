@@ -4,7 +4,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

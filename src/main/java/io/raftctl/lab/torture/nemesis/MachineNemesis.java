@@ -6,7 +6,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.cluster.MachineFaultsClient.FaultEffects;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

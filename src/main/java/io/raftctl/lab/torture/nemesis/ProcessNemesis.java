@@ -7,7 +7,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;

@@ -6,7 +6,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
-import io.raftctl.lab.cluster.Polling;
+import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;

@@ -1,9 +1,13 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.ClusterPlan;
+import io.raftctl.lab.cluster.LocalCluster;
+import io.raftctl.lab.cluster.ShellNode;
+import io.raftctl.lab.cluster.process.NodeProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalInt;

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,8 +1,9 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.Problem;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
@@ -67,7 +68,7 @@ public final class ClusterCertificates {
 
   /// The options of a node for TLS; none if the cluster uses plain text. A node gets its
   /// certificate at its first start.
-  List<String> options(String node) throws ClusterException {
+  public List<String> options(String node) throws ClusterException {
     if (!exist()) {
       return List.of();
     }

@@ -1,6 +1,7 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,12 +32,12 @@ public record Ports(int base, int nodes) {
   private static final int PORT_MAX = 65_535;
 
   /// The number of ports that are reserved for each cluster, however many nodes it has.
-  static final int BLOCK = 10;
+  public static final int BLOCK = 10;
 
   static final int BLOCKS_TRIED = 90;
 
   /// The first port to try if the command names none.
-  static int defaultBase() throws ClusterException {
+  public static int defaultBase() throws ClusterException {
     return defaultBase(System.getenv(VARIABLE));
   }
 
@@ -85,7 +86,7 @@ public record Ports(int base, int nodes) {
   ///
   /// @param known the nodes of the cluster, running or not
   /// @param reserved whether a port is reserved, even if no process listens on it yet
-  int freePlace(int wanted, List<NodeDescription> known, IntPredicate reserved)
+  public int freePlace(int wanted, List<NodeDescription> known, IntPredicate reserved)
       throws ClusterException {
     return IntStream.concat(IntStream.of(wanted), IntStream.range(0, nodes))
         .filter(i -> i < nodes && http(i) <= PORT_MAX)
@@ -103,7 +104,7 @@ public record Ports(int base, int nodes) {
 
   /// The first port of these nodes that is reserved, or that another program uses; 0 if there is
   /// none.
-  static int firstTaken(List<NodeDescription> places, IntPredicate reserved) {
+  public static int firstTaken(List<NodeDescription> places, IntPredicate reserved) {
     return firstTaken(
         places.stream().flatMapToInt(node -> IntStream.of(node.port(), node.httpPort())), reserved);
   }
@@ -115,7 +116,7 @@ public record Ports(int base, int nodes) {
   /// Whether a running cluster has reserved the port, even if it does not listen yet.
   ///
   /// @param ours the directory of a cluster that is ignored
-  static boolean reserved(int port, List<ClusterDescription> clusters, Path ours) {
+  public static boolean reserved(int port, List<ClusterDescription> clusters, Path ours) {
     return clusters.stream()
         .filter(cluster -> cluster.state() != ClusterDescription.State.STOPPED)
         .filter(cluster -> !cluster.directory().equals(ours))
@@ -141,7 +142,7 @@ public record Ports(int base, int nodes) {
   }
 
   /// The highest first port that leaves room for the ports of all nodes.
-  static int baseMax(int nodes) {
+  public static int baseMax(int nodes) {
     return PORT_MAX - HTTP_DISTANCE - nodes + 1;
   }
 
@@ -151,7 +152,7 @@ public record Ports(int base, int nodes) {
   }
 
   /// The first port that is reserved, or that another program uses; 0 if there is none.
-  int firstTaken(IntPredicate reserved) {
+  public int firstTaken(IntPredicate reserved) {
     return firstTaken(all(), reserved);
   }
 

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
@@ -6,6 +6,8 @@ import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.lab.cluster.ClusterPlan;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,10 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,5 +1,6 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
 import io.raftctl.api.Deadline;
 import io.raftctl.client.ClusterException;
@@ -32,7 +32,7 @@ public final class Polling {
   }
 
   /// The same, but an interrupt is an error for the user.
-  static boolean untilOrFail(Duration timeout, Condition condition) throws ClusterException {
+  public static boolean untilOrFail(Duration timeout, Condition condition) throws ClusterException {
     try {
       return until(timeout, condition);
     } catch (InterruptedException e) {

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.client.ClusterException;
@@ -150,7 +150,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The options of `raftctl node` for the program that is the state machine.
-  List<String> programOptions() throws ClusterException {
+  public List<String> programOptions() throws ClusterException {
     String program = choices().program();
     if (program == null || program.equals(STORE)) {
       return List.of();
@@ -168,9 +168,9 @@ public record ClusterDirectory(Path path) {
   ///
   /// @param program the content of the file `program`; null if it is missing
   /// @param tls whether the folder `tls` exists
-  record Choices(@Nullable String program, boolean tls) {}
+  public record Choices(@Nullable String program, boolean tls) {}
 
-  Choices choices() throws ClusterException {
+  public Choices choices() throws ClusterException {
     Path file = path.resolve(PROGRAM);
     boolean tls = Files.exists(path.resolve(TLS));
     try {
@@ -183,7 +183,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Returns to earlier choices after a failed start.
-  void restore(Choices earlier) throws ClusterException {
+  public void restore(Choices earlier) throws ClusterException {
     Choices now = choices();
     String program = earlier.program();
     if (program != null && !program.equals(now.program())) {
@@ -201,12 +201,12 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  Path faults() {
+  public Path faults() {
     return path.resolve("faults");
   }
 
   /// Deletes the requests and timed faults of an earlier run.
-  void clearFaults() throws ClusterException {
+  public void clearFaults() throws ClusterException {
     try {
       deleteTree(faults());
     } catch (IOException e) {
@@ -214,7 +214,7 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  Path readyFile(String node) {
+  public Path readyFile(String node) {
     return path.resolve("node-" + node + ".ready");
   }
 
@@ -222,7 +222,7 @@ public record ClusterDirectory(Path path) {
   /// refused, and stays as it is.
   ///
   /// @return whether it was missing
-  boolean prepare() throws ClusterException {
+  public boolean prepare() throws ClusterException {
     boolean missing = Files.notExists(path);
     try {
       PrivateFiles.createDirectory(path);
@@ -246,7 +246,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes the directory if it is empty. A directory that another process uses is not empty.
-  void removeIfEmpty() {
+  public void removeIfEmpty() {
     try {
       Files.deleteIfExists(path);
     } catch (IOException e) {
@@ -292,7 +292,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Whether there is a readable `cluster.json`.
-  boolean holdsCluster() {
+  public boolean holdsCluster() {
     try {
       return read().isPresent();
     } catch (ClusterException e) {
@@ -300,7 +300,7 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  void write(ClusterDescription description) throws ClusterException {
+  public void write(ClusterDescription description) throws ClusterException {
     replace(DESCRIPTION, ClusterJson.write(description));
   }
 
@@ -326,7 +326,7 @@ public record ClusterDirectory(Path path) {
 
   /// Computes a new description from the current one.
   @FunctionalInterface
-  interface Change {
+  public interface Change {
     ClusterDescription apply(ClusterDescription now) throws ClusterException;
   }
 
@@ -334,7 +334,7 @@ public record ClusterDirectory(Path path) {
   /// interrupts the caller, and an interrupt would close the file during the write.
   ///
   /// @param missing the current description if the file is missing
-  ClusterDescription update(Change change, ClusterDescription missing) throws ClusterException {
+  public ClusterDescription update(Change change, ClusterDescription missing) throws ClusterException {
     CompletableFuture<ClusterDescription> done = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("change of cluster.json")
@@ -374,7 +374,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The ids of the nodes with data in this directory.
-  List<String> ids() throws ClusterException {
+  public List<String> ids() throws ClusterException {
     try {
       List<String> ids = new ArrayList<>();
       for (Path file : list(path)) {
@@ -390,7 +390,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes the data of a node whose addition or restoration was undone. Its log file stays.
-  void forget(String node) throws ClusterException {
+  public void forget(String node) throws ClusterException {
     try {
       Files.deleteIfExists(readyFile(node));
       if (Files.exists(data(node))) {
@@ -402,12 +402,12 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes all files of the cluster, and the directory if it is empty then. Other files stay.
-  void delete() throws ClusterException {
+  public void delete() throws ClusterException {
     delete(_ -> true);
   }
 
   /// Deletes all files of the cluster except the output of its nodes.
-  void deleteExceptLogs() throws ClusterException {
+  public void deleteExceptLogs() throws ClusterException {
     delete(file -> !file.endsWith(".log"));
   }
 
@@ -423,7 +423,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes all files of the cluster. The directory stays.
-  void clear() throws ClusterException {
+  public void clear() throws ClusterException {
     clear(_ -> true);
   }
 

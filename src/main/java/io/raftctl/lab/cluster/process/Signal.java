@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
 import io.raftctl.client.ClusterException;
 import java.io.IOException;

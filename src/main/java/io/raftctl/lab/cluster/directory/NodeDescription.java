@@ -1,5 +1,7 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
+import io.raftctl.lab.cluster.LocalCluster;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ public record NodeDescription(
   /// A new node with ports of this block.
   ///
   /// @param index the place in the block, from 0
-  static NodeDescription in(ClusterDirectory directory, String id, Ports ports, int index) {
+  public static NodeDescription in(ClusterDirectory directory, String id, Ports ports, int index) {
     return new NodeDescription(
         id,
         LocalCluster.HOST + ":" + ports.client(index),
@@ -31,7 +33,7 @@ public record NodeDescription(
   }
 
   /// The port for clients and peers.
-  int port() {
+  public int port() {
     return port(address);
   }
 
@@ -45,7 +47,7 @@ public record NodeDescription(
     return Integer.parseInt(place.substring(place.lastIndexOf(':') + 1));
   }
 
-  NodeDescription withProcess(@Nullable ProcessIdentity changed) {
+  public NodeDescription withProcess(@Nullable ProcessIdentity changed) {
     return new NodeDescription(id, address, http, changed, data, log);
   }
 

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

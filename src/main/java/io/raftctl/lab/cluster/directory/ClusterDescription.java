@@ -1,5 +1,6 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public record ClusterDescription(
     return detached && (anyNode || hasKeeper()) ? State.DETACHED : State.STOPPED;
   }
 
-  boolean hasKeeper() {
+  public boolean hasKeeper() {
     return keeper != null && keeper.alive();
   }
 
@@ -121,7 +122,7 @@ public record ClusterDescription(
   ///
   /// The founders always get the first configuration, not the present members. Otherwise a founder
   /// without a log would begin with a wrong configuration. All other nodes join.
-  List<String> peerOptions(String id) {
+  public List<String> peerOptions(String id) {
     String founding = changed() ? founders : peers();
     if (("," + founding).contains("," + id + "=")) {
       return List.of("--peers", founding);
@@ -138,7 +139,7 @@ public record ClusterDescription(
   }
 
   /// The options that give a node the same times as the others, and make it as slow as the cluster.
-  List<String> timeOptions() {
+  public List<String> timeOptions() {
     return slow == 1
         ? times.options()
         : List.of(
@@ -163,31 +164,31 @@ public record ClusterDescription(
   }
 
   /// The same cluster, with its present members as the founders unless it already has founders.
-  ClusterDescription withFounders() {
+  public ClusterDescription withFounders() {
     return changed() ? this : withFounders(peers());
   }
 
-  ClusterDescription withFounders(String others) {
+  public ClusterDescription withFounders(String others) {
     return with(ephemeral, others, nodes);
   }
 
   /// The same cluster with this node, which replaces a node with the same id.
-  ClusterDescription with(NodeDescription newNode) {
+  public ClusterDescription with(NodeDescription newNode) {
     List<NodeDescription> others = new ArrayList<>(without(List.of(newNode.id())).nodes());
     others.add(newNode);
     return withNodes(others);
   }
 
-  ClusterDescription without(List<String> ids) {
+  public ClusterDescription without(List<String> ids) {
     return withNodes(nodes.stream().filter(node -> !ids.contains(node.id())).toList());
   }
 
-  ClusterDescription withNodes(List<NodeDescription> others) {
+  public ClusterDescription withNodes(List<NodeDescription> others) {
     return with(ephemeral, founders, others);
   }
 
   /// The same cluster, whose directory is not deleted at the end.
-  ClusterDescription kept() {
+  public ClusterDescription kept() {
     return with(false, founders, nodes);
   }
 
@@ -208,12 +209,12 @@ public record ClusterDescription(
   }
 
   /// The same cluster, detached from its supervisor.
-  ClusterDescription detachedFromSupervisor() {
+  public ClusterDescription detachedFromSupervisor() {
     return new ClusterDescription(
         name, cluster, directory, null, null, true, ephemeral, slow, paper, times, founders, nodes);
   }
 
-  ClusterDescription withKeeper(ProcessIdentity process) {
+  public ClusterDescription withKeeper(ProcessIdentity process) {
     return new ClusterDescription(
         name,
         cluster,
@@ -230,7 +231,7 @@ public record ClusterDescription(
   }
 
   /// The same cluster without processes.
-  ClusterDescription stopped() {
+  public ClusterDescription stopped() {
     List<NodeDescription> down = nodes.stream().map(node -> node.withProcess(null)).toList();
     return new ClusterDescription(
         name, cluster, directory, null, null, false, ephemeral, slow, paper, times, founders, down);

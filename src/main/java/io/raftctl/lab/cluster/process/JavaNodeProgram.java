@@ -1,5 +1,6 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
+import io.raftctl.lab.cluster.directory.NodeDescription;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
@@ -98,7 +99,7 @@ public record JavaNodeProgram(List<String> jvm) implements NodeProgram {
   }
 
   /// The words that run raftctl, to which the caller adds a command.
-  List<String> raftctl() {
+  public List<String> raftctl() {
     List<String> words = new ArrayList<>();
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(jvm);

@@ -1,10 +1,11 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +27,9 @@ import java.util.regex.Pattern;
 ///   deleted, a description of the running nodes
 /// @param startedIn the path of the directory when the nodes were started
 /// @param registry the folder of the registry, by the nodes' environment
-record RunningCluster(ClusterDescription description, Path startedIn, Path registry) {
+public record RunningCluster(ClusterDescription description, Path startedIn, Path registry) {
   /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
-  static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
+  public static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
 
   /// The cluster id: the name at the first start, and a random part.
   private static final Pattern CLUSTER = Pattern.compile("(.+)-[0-9a-f]{16}");
@@ -67,7 +68,7 @@ record RunningCluster(ClusterDescription description, Path startedIn, Path regis
   }
 
   /// The clusters whose nodes were started in this directory.
-  static List<ClusterDescription> in(ClusterDirectory directory) {
+  public static List<ClusterDescription> in(ClusterDirectory directory) {
     return all().stream()
         .filter(it -> it.startedIn().equals(directory.path()))
         .map(RunningCluster::description)

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.process;
 
 import java.io.IOException;
 import java.nio.file.Files;

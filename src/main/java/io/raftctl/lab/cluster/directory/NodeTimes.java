@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ public record NodeTimes(String electionTimeout, String heartbeat) {
   public static final int HEARTBEAT_MILLIS = 75;
 
   /// The variables of the user, or else the defaults.
-  static NodeTimes of(Map<String, String> environment) {
+  public static NodeTimes of(Map<String, String> environment) {
     return new NodeTimes(
         value(environment, "RAFTCTL_ELECTION_TIMEOUT", ELECTION_MILLIS),
         value(environment, "RAFTCTL_HEARTBEAT", HEARTBEAT_MILLIS));

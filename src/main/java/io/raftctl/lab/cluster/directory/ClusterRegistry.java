@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
@@ -196,7 +196,7 @@ public final class ClusterRegistry {
     remove(cluster.name(), cluster.directory());
   }
 
-  void add(String name, Path directory) throws ClusterException {
+  public void add(String name, Path directory) throws ClusterException {
     try {
       Files.createDirectories(folder);
       Files.writeString(entry(name, directory), directory + "\n");
@@ -207,7 +207,7 @@ public final class ClusterRegistry {
     }
   }
 
-  void remove(String name, Path directory) {
+  public void remove(String name, Path directory) {
     drop(entry(name, directory));
   }
 

@@ -1,8 +1,9 @@
-package io.raftctl.lab.cluster;
+package io.raftctl.lab.cluster.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.lab.cluster.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterDescription.State;
+import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
