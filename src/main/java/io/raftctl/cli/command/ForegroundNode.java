@@ -16,7 +16,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.StartException;
-import io.raftctl.server.http.Pages;
+import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
 import java.util.List;

@@ -16,7 +16,7 @@ import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.JsonRequest;
-import io.raftctl.server.http.LivePage;
+import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;

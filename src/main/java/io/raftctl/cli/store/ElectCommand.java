@@ -14,7 +14,7 @@ import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
 import io.raftctl.client.store.logic.LockClaim;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;

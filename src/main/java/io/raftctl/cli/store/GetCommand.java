@@ -13,7 +13,7 @@ import io.raftctl.client.ClusterClient;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.Bytes;

@@ -6,7 +6,7 @@ import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyValue;

@@ -12,7 +12,7 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.Leases.TimedLease;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.keyspace.Request;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.raftctl.client.FileErrors;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.StoreClient.Written;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;

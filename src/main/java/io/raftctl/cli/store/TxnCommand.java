@@ -10,7 +10,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.RequestRules;
 import io.raftctl.store.keyspace.Result;

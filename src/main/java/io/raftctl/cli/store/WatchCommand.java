@@ -11,7 +11,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
-import io.raftctl.server.etcd.KeyJson;
+import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;

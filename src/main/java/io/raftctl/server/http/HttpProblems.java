@@ -20,7 +20,7 @@ public final class HttpProblems {
   }
 
   /// The problem as one line of text.
-  static RouteResponse line(RequestException problem) {
+  public static RouteResponse line(RequestException problem) {
     return line(status(problem.code()), problem.problem().line());
   }
 
@@ -28,7 +28,7 @@ public final class HttpProblems {
     return new RouteResponse(status, "text/plain", (text + "\n").getBytes(UTF_8));
   }
 
-  static int status(ErrorCode code) {
+  public static int status(ErrorCode code) {
     return switch (code) {
       case INVALID, USAGE -> 400;
       case DENIED -> 403;

@@ -113,7 +113,7 @@ public final class JsonRequest {
   }
 
   /// The comma-separated words of the field; empty if it is missing.
-  List<String> words(String name) {
+  public List<String> words(String name) {
     String text = string(name);
     return text == null || text.isBlank()
         ? List.of()
@@ -121,7 +121,7 @@ public final class JsonRequest {
   }
 
   /// The words of the field as `NAME=VALUE`.
-  SortedMap<String, String> pairs(String name) {
+  public SortedMap<String, String> pairs(String name) {
     TreeMap<String, String> pairs = new TreeMap<>();
     for (String word : words(name)) {
       int equals = word.indexOf('=');
@@ -133,7 +133,7 @@ public final class JsonRequest {
   }
 
   /// The whole number of the field, or null if it is missing.
-  @Nullable Long number(String name, long min) {
+  public @Nullable Long number(String name, long min) {
     Object value = fields.get(name);
     if (value == null) {
       return null;
@@ -147,7 +147,7 @@ public final class JsonRequest {
   }
 
   /// The milliseconds of the field, or null if it is missing.
-  @Nullable Duration millis(String name, long min, Duration max) {
+  public @Nullable Duration millis(String name, long min, Duration max) {
     Long millis = number(name, min);
     if (millis != null && millis > max.toMillis()) {
       throw RequestException.invalid("'" + name + "' may be at most " + max.toMillis());
@@ -156,7 +156,7 @@ public final class JsonRequest {
   }
 
   /// The boolean of the field; false if it is missing.
-  boolean flag(String name) {
+  public boolean flag(String name) {
     Object value = fields.getOrDefault(name, false);
     if (value instanceof Boolean flag) {
       return flag;
@@ -165,7 +165,7 @@ public final class JsonRequest {
   }
 
   /// The command, from UTF-8 text or from base64.
-  byte[] command() {
+  public byte[] command() {
     String text = string("command");
     String base64 = string("commandBase64");
     if ((text == null) == (base64 == null)) {
@@ -195,13 +195,13 @@ public final class JsonRequest {
   }
 
   /// The request id, or null if the node is to choose one.
-  @Nullable RequestId requestId() {
+  public @Nullable RequestId requestId() {
     String text = string("requestId");
     return text == null ? null : RequestException.parse(() -> RequestId.parse(text));
   }
 
   /// The consistency of a read; linearizable by default.
-  Consistency consistency() {
+  public Consistency consistency() {
     String text = string("consistency");
     return switch (text == null ? "linearizable" : text) {
       case "linearizable" -> Consistency.LINEARIZABLE;
@@ -212,7 +212,7 @@ public final class JsonRequest {
     };
   }
 
-  Duration timeout() {
+  public Duration timeout() {
     Object value = fields.get("timeoutMillis");
     if (value == null) {
       return Limits.TIMEOUT_DEFAULT;
@@ -225,7 +225,7 @@ public final class JsonRequest {
   }
 
   /// The node that the field names, or null if it is missing.
-  @Nullable NodeId node(String name) {
+  public @Nullable NodeId node(String name) {
     String text = string(name);
     return text == null ? null : RequestException.parse(() -> new NodeId(text));
   }

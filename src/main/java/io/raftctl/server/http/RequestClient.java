@@ -22,7 +22,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out which client has sent a request of HTTP/1.1.
-final class RequestClient {
+public final class RequestClient {
   private static final String COOKIE = "raftctl-token";
 
   /// The user for whom a node passes on a request, in hexadecimal digits.
@@ -40,7 +40,7 @@ final class RequestClient {
   /// port may be that of another cluster, so the name contains the port.
   ///
   /// @param host the header `Host`, whose port is the one that the browser knows
-  static String cookieName(@Nullable String host) {
+  public static String cookieName(@Nullable String host) {
     Matcher port = PORT.matcher(host == null ? "" : host);
     return port.find() ? COOKIE + "-" + port.group(1) : COOKIE;
   }
@@ -68,7 +68,7 @@ final class RequestClient {
 
   /// The headers with which a node passes on a request. The other node checks the user again,
   /// because this one may be cut off from the last change of the users.
-  static Map<String, String> onBehalfOf(Caller caller) {
+  public static Map<String, String> onBehalfOf(Caller caller) {
     String user = caller.permissions().user();
     return user == null ? Map.of() : Map.of(USER, HexFormat.of().formatHex(user.getBytes(UTF_8)));
   }

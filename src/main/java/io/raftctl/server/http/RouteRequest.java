@@ -62,7 +62,7 @@ public record RouteRequest(
 
   /// @param isTls whether the request came over TLS
   /// @throws IllegalArgumentException if the target cannot be decoded
-  static RouteRequest of(
+  public static RouteRequest of(
       HttpRequest head, boolean isTls, Credentials client, Consumer<Runnable> onDisconnect) {
     // A client that uses this node as a proxy also sends scheme and host (RFC 9112, 3.2.2).
     String target = head.uri().replaceFirst("(?i)^https?://[^/?]*", "");
@@ -98,7 +98,7 @@ public record RouteRequest(
   }
 
   /// The request that has this head.
-  RouteRequest with(byte[] whole, RequestMemory limited) {
+  public RouteRequest with(byte[] whole, RequestMemory limited) {
     return new RouteRequest(
         method, path, query, repeated, provenance, client, headers, whole, onDisconnect, limited);
   }
@@ -109,7 +109,7 @@ public record RouteRequest(
   }
 
   /// The body, which is a JSON object with no other fields than these.
-  JsonRequest json(String... fields) {
+  public JsonRequest json(String... fields) {
     return JsonRequest.parse(body, List.of(fields));
   }
 

@@ -24,7 +24,7 @@ public record RouteResponse(
     Map<String, String> headers,
     @Nullable Stream stream,
     @Nullable Memory memory) {
-  static final String HTML = "text/html; charset=utf-8";
+  public static final String HTML = "text/html; charset=utf-8";
 
   /// The estimated memory of a stream: its thread, its buffers, and its short writes.
   private static final int STREAM_BYTES = 32 << 10;
@@ -115,7 +115,7 @@ public record RouteResponse(
   }
 
   /// Writes the whole body, from `stream` if there is one, otherwise from `body`.
-  void writeTo(OutputStream target) throws IOException {
+  public void writeTo(OutputStream target) throws IOException {
     if (stream == null) {
       target.write(body);
     } else {

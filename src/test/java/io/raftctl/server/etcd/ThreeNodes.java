@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// A cluster of three nodes in this process, with a connection to each.
-final class ThreeNodes implements AutoCloseable {
+public final class ThreeNodes implements AutoCloseable {
   /// The tests expect the leader to stay. The nodes and their clients share a process without the
   /// start-up cache, and on a busy machine its first calls can keep a node busy for over a second.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
@@ -38,7 +38,7 @@ final class ThreeNodes implements AutoCloseable {
   /// Returns once all nodes know the leader and have caught up with it.
   ///
   /// @param folder gets the data directories
-  ThreeNodes(Path folder) throws IOException, StartException {
+  public ThreeNodes(Path folder) throws IOException, StartException {
     this(folder, EtcdSettings.DEFAULT);
   }
 
@@ -105,7 +105,7 @@ final class ThreeNodes implements AutoCloseable {
   }
 
   /// The addresses of all nodes, for clients.
-  String endpoints() {
+  public String endpoints() {
     return members.values().stream().map(Address::toString).collect(Collectors.joining(","));
   }
 

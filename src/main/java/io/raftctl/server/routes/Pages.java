@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;

@@ -1,7 +1,9 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.live.EventRequest;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.service.RequestException;

@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.routes;
 
 import static io.raftctl.server.http.HttpProblems.line;
 
@@ -11,10 +11,10 @@ import io.raftctl.service.admin.ServedNode;
 import java.util.List;
 
 /// The routes for tools and probes on the operators' port. Most answer with one line of text.
-record ToolRoutes(ServedNode served) {
+public record ToolRoutes(ServedNode served) {
   /// `/block` and `/unblock`. The names that `/v1/block` takes are refused, because the client may
   /// mean another node. Other parameters are ignored, as in release 0.1.0.
-  RouteResponse changeLinks(RouteRequest request, boolean cuts) {
+  public RouteResponse changeLinks(RouteRequest request, boolean cuts) {
     for (String name : List.of("node", "from", "to")) {
       if (request.query().containsKey(name)) {
         throw new RequestException(
@@ -28,14 +28,14 @@ record ToolRoutes(ServedNode served) {
   }
 
   /// Whether the node has not halted. A halted node must be restarted.
-  RouteResponse live() {
+  public RouteResponse live() {
     String halted = served.node().halted();
     return halted == null ? line(200, "ok") : line(503, "halted: " + halted);
   }
 
   /// Whether the node knows a leader, and has applied all that was committed at its start. A
   /// rolling restart may then stop the next node.
-  RouteResponse ready() {
+  public RouteResponse ready() {
     NodeStatus status = served.node().status();
     if (served.node().halted() != null) {
       return live();

@@ -1,6 +1,8 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import java.util.List;

@@ -1,7 +1,8 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.server.etcd.ThreeNodes;
 import io.raftctl.testing.Await;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
@@ -6,6 +6,9 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.server.http.RequestClient;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import java.time.Duration;

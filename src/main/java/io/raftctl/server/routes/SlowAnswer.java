@@ -1,6 +1,8 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import io.raftctl.api.SingleRequest;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,6 +10,9 @@ import io.raftctl.node.events.EntryJson;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.http.JsonRequest;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Limits;

@@ -1,7 +1,9 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.server.http.JsonRequest;
+import io.raftctl.server.http.RouteRequest;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.AccessToken;
 import java.util.List;

@@ -1,7 +1,11 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.RequestReports;
+import io.raftctl.server.http.HttpProblems;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
+import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
@@ -28,7 +32,7 @@ public final class Router implements Routes {
   private final int commandBytesMax;
 
   /// @param table its last route takes the requests that no other one does
-  /// @param hosts the hosts of the nodes, whose pages are not foreign ([RequestOrigin])
+  /// @param hosts the hosts of the nodes, whose pages are not foreign ([io.raftctl.server.http.RequestOrigin])
   public Router(
       List<Route> table,
       AccessControl access,

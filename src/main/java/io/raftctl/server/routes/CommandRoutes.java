@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
@@ -10,6 +10,10 @@ import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.http.HttpProblems;
+import io.raftctl.server.http.JsonRequest;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;

@@ -1,7 +1,8 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.statemachine.Reply;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.security.Tokens;
+import io.raftctl.server.http.RouteRequest;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.budget.RequestMemory;
 import org.junit.jupiter.api.Test;

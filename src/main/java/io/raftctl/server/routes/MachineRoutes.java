@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.server.http.RouteRequest;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes `/disk` and `/clock` of the operators' port (docs/use/http.md). They inject faults
 /// into this node's disk and clock, and answer with the faults that are then in force.
-final class MachineRoutes {
+public final class MachineRoutes {
   private static final List<String> DISK = List.of("failSyncAt", "slowSyncMillis", "full", "heal");
   private static final List<String> CLOCK = List.of("jumpMillis", "rate", "heal");
   private static final long SYNCS_MAX = 1_000_000_000;
@@ -25,7 +25,7 @@ final class MachineRoutes {
   private MachineRoutes() {}
 
   /// All parameters are read before the first change, so that a wrong parameter changes nothing.
-  static RouteResponse disk(RouteRequest request, DiskFaults disk) {
+  public static RouteResponse disk(RouteRequest request, DiskFaults disk) {
     request.requireParameters(DISK);
     Long failSyncAt = request.number("failSyncAt", 0, SYNCS_MAX);
     Long slowSyncMillis = request.number("slowSyncMillis", 0, SLOW_MAX.toMillis());
@@ -58,7 +58,7 @@ final class MachineRoutes {
             .done());
   }
 
-  static RouteResponse clock(RouteRequest request, ShiftedClock clock) {
+  public static RouteResponse clock(RouteRequest request, ShiftedClock clock) {
     request.requireParameters(CLOCK);
     Long jumpMillis = request.number("jumpMillis", 0, JUMP_MAX.toMillis());
     Double rate = rate(request.query());

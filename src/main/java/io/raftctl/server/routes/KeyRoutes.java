@@ -1,4 +1,4 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;

@@ -1,4 +1,4 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +15,11 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.connection.RequestReports;
+import io.raftctl.server.http.HttpPort;
+import io.raftctl.server.http.HttpProblems;
+import io.raftctl.server.http.PortTls;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;

@@ -1,10 +1,14 @@
-package io.raftctl.server.http;
+package io.raftctl.server.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.security.ClientRole;
+import io.raftctl.server.http.HttpProblems;
+import io.raftctl.server.http.RequestClient;
+import io.raftctl.server.http.RouteRequest;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
