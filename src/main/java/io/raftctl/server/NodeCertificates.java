@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reports certificates of a node that others refuse, or will refuse soon. The files may change at
 /// any time, so each check uses their current content.
-final class NodeCertificates {
+public final class NodeCertificates {
   private static final Duration NOTICE = Duration.ofDays(30);
   private static final Duration CHECKS = Duration.ofMinutes(1);
   private static final Duration REPETITIONS = Duration.ofDays(1);
@@ -42,7 +42,7 @@ final class NodeCertificates {
 
   /// For each file with a certificate of this node, the certificate that ends first: the node's
   /// own, or that of one of its authorities. Any thread may call it.
-  SortedMap<String, X509Certificate> firstToEnd() {
+  public SortedMap<String, X509Certificate> firstToEnd() {
     SortedMap<String, X509Certificate> first = new TreeMap<>();
     for (TlsIdentity identity : all) {
       identity.chainWithAuthority().stream()

@@ -75,7 +75,7 @@ public record NodeSettings(
   }
 
   /// The addresses of all nodes in these settings, including this node.
-  SortedMap<NodeId, Address> members() {
+  public SortedMap<NodeId, Address> members() {
     TreeMap<NodeId, Address> members = new TreeMap<>(peers);
     members.putIfAbsent(id, listen);
     return members;

@@ -22,6 +22,7 @@ import io.raftctl.server.etcd.json.JsonGateway;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
+import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.AdminRoutes;
 import io.raftctl.server.routes.CommandRoutes;
 import io.raftctl.server.routes.KeyRoutes;

@@ -102,12 +102,12 @@ public final class TestServer implements AutoCloseable {
   }
 
   /// Reports the incarnation of the data directory to the server.
-  void begins(long incarnation) {
+  public void begins(long incarnation) {
     listener.begins(incarnation);
   }
 
   /// Sends a message of the node.
-  void send(Message message) {
+  public void send(Message message) {
     transport.send(List.of(message));
   }
 

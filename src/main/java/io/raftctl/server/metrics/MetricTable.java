@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.metrics;
 
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;

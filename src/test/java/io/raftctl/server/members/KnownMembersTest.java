@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +12,7 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.server.TestServer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import java.util.List;

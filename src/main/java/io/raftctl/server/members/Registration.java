@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
 ///
 /// Only the log shows the result. A node that is killed while it joins therefore continues after
 /// its restart.
-final class Registration implements AutoCloseable {
+public final class Registration implements AutoCloseable {
   private static final long PAUSE_MILLIS = 250;
 
   /// After this many pauses without a known leader, this node may ask even if its own log needs no
@@ -54,7 +54,7 @@ final class Registration implements AutoCloseable {
   /// @param incarnation the incarnation of the data directory
   /// @param expelled receives the reason if the cluster does not accept this node. If this node's
   ///   settings are wrong, the reason ends with a hint, after a semicolon
-  Registration(
+  public Registration(
       ServedNode served,
       KnownMembers knownMembers,
       MovedHost host,
@@ -75,7 +75,7 @@ final class Registration implements AutoCloseable {
     this.limitedLog = new RateLimitedLog(log);
   }
 
-  void start() {
+  public void start() {
     Thread.ofPlatform().daemon().name("introduction").start(this::run);
   }
 

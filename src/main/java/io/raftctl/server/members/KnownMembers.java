@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Refusal;
@@ -7,6 +7,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.server.NodeSettings;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.transport.MemberAddresses;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// therefore accepted. It cannot disturb the cluster, because no node votes for it while there is a
 /// leader (PreVote, CheckQuorum). A leader knows all members, so it tells other nodes that they are
 /// not members. All nodes refuse a removed node, and a member that came back without its disk.
-final class KnownMembers implements ClusterCheck {
+public final class KnownMembers implements ClusterCheck {
   private final NodeId self;
   private final NodeGate gate;
   private final SortedMap<NodeId, Address> settings;
@@ -50,7 +51,7 @@ final class KnownMembers implements ClusterCheck {
   /// whether the member has this incarnation.
   private final SortedMap<NodeId, Long> reportedIncarnations = new ConcurrentSkipListMap<>();
 
-  KnownMembers(NodeSettings settings, NodeGate gate) {
+  public KnownMembers(NodeSettings settings, NodeGate gate) {
     this.self = settings.id();
     this.gate = gate;
     this.settings = settings.members();
@@ -58,13 +59,13 @@ final class KnownMembers implements ClusterCheck {
   }
 
   /// The addresses of the members, this node included. The returned map shows later changes.
-  SortedMap<NodeId, Address> members() {
+  public SortedMap<NodeId, Address> members() {
     return members;
   }
 
   /// Sets the address on which this node listens. Others reach it there unless the settings name
   /// another address.
-  void listening(Address address) {
+  public void listening(Address address) {
     Address advertised = members.get(self);
     if (advertised == null || advertised.port() == 0) {
       members.put(self, address);
@@ -72,7 +73,7 @@ final class KnownMembers implements ClusterCheck {
   }
 
   /// The address at which others reach this node.
-  Address own() {
+  public Address own() {
     return members.getOrDefault(self, settings.getOrDefault(self, new Address("127.0.0.1", 0)));
   }
 
@@ -82,7 +83,7 @@ final class KnownMembers implements ClusterCheck {
 
   /// Notes that a connection failed because its two sides do not agree about TLS or certificates.
   /// The other side is probably a node, so the address of this node is right.
-  void refusedConnection() {
+  public void refusedConnection() {
     reached = true;
   }
 
@@ -101,7 +102,7 @@ final class KnownMembers implements ClusterCheck {
   }
 
   /// The nodes with which packets may be exchanged, including nodes that are not members.
-  List<PacketFilter.Peer> links() {
+  public List<PacketFilter.Peer> links() {
     List<PacketFilter.Peer> links = new ArrayList<>();
     members.forEach((member, at) -> links.add(new PacketFilter.Peer(member, at, true)));
     moved.forEach((member, at) -> links.add(new PacketFilter.Peer(member, at, false)));
@@ -115,13 +116,13 @@ final class KnownMembers implements ClusterCheck {
     return links;
   }
 
-  void connect(GrpcTransport connecting) {
+  public void connect(GrpcTransport connecting) {
     transport = connecting;
     connecting.follow(members);
   }
 
   /// Takes the members from the log. Called by the node's thread.
-  void follow(Configuration configuration) {
+  public void follow(Configuration configuration) {
     SortedMap<NodeId, Address> now = MemberAddresses.of(configuration, settings);
     now.put(self, own());
     members.putAll(now);
@@ -216,7 +217,7 @@ final class KnownMembers implements ClusterCheck {
 
   /// Called when a member asks for its address to be entered in the log. This node uses the new
   /// address at once: otherwise the cluster may be unable to commit the entry.
-  void introduced(NodeId member, Address address) {
+  public void introduced(NodeId member, Address address) {
     if (!member.equals(self) && gate.status().members().contains(member)) {
       answerAt(member, members.get(member), address);
     }
@@ -224,7 +225,7 @@ final class KnownMembers implements ClusterCheck {
 
   /// Connects to members that this node's log lacks, at the addresses that another member reports.
   /// This node may have to ask them for their terms ([io.raftctl.raft.ReportedTerms]).
-  void addressesReported(Map<NodeId, String> addresses) {
+  public void addressesReported(Map<NodeId, String> addresses) {
     GrpcTransport connected = transport;
     if (connected != null) {
       addresses.forEach(

@@ -1,10 +1,12 @@
-package io.raftctl.server;
+package io.raftctl.server.metrics;
 
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.space.HeapMemory;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.server.NodeCertificates;
+import io.raftctl.server.NodeServices;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// The node's metrics in the text format of Prometheus.
 ///
 /// The first request registers them and loads the library.
-final class NodeMetrics {
-  static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
+public final class NodeMetrics {
+  public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
   /// The state of this process, which only Linux has as a file.
   private static final Path PROCESS = Path.of("/proc/self/status");
@@ -46,7 +48,7 @@ final class NodeMetrics {
   private final Connections connections;
   private @Nullable MetricTable registered;
 
-  NodeMetrics(
+  public NodeMetrics(
       ServedNode served,
       NodeServices services,
       EtcdSettings settings,
@@ -62,7 +64,7 @@ final class NodeMetrics {
     this.connections = connections;
   }
 
-  synchronized byte[] text() throws IOException {
+  public synchronized byte[] text() throws IOException {
     if (registered == null) {
       MetricTable table = new MetricTable();
       registerNode(table);

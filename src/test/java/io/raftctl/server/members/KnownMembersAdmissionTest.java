@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,8 @@ import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.server.EchoNode;
+import io.raftctl.server.TestServer;
 import io.raftctl.service.NodeGate;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;

@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// `--peers` may rightly name another address than `--listen`, for example in a container or behind
 /// NAT. In that case the other nodes connect to this node within a second. If some of them answer
 /// this node and none connects to it, `--peers` is out of date.
-final class MovedHost {
+public final class MovedHost {
   /// `--peers` is out of date if other nodes answer this many requests in a row and none connects.
   private static final int ANSWERS = 8;
 
@@ -24,7 +24,7 @@ final class MovedHost {
   private int answers;
 
   /// @param listening the address on which this node listens
-  MovedHost(
+  public MovedHost(
       ServedNode served,
       PeerAdmin peers,
       KnownMembers knownMembers,

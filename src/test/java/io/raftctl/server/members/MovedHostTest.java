@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,13 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.server.NodeServer;
+import io.raftctl.server.NodeSettings;
+import io.raftctl.server.NodeTls;
+import io.raftctl.server.Requests;
+import io.raftctl.server.StartException;
+import io.raftctl.server.TestNodes;
+import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;

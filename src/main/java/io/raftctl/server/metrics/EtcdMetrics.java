@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.metrics;
 
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;

@@ -1,4 +1,4 @@
-package io.raftctl.server;
+package io.raftctl.server.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,9 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.server.EchoNode;
+import io.raftctl.server.NodeSettings;
+import io.raftctl.server.TestServer;
 import io.raftctl.service.NodeGate;
 import io.raftctl.service.packets.PacketFilter.Peer;
 import io.raftctl.statemachine.access.AccessTable;
