@@ -27,13 +27,13 @@ public final class EtcdIds {
 
   /// The same reply with a header of this node.
   @SuppressWarnings("unchecked") // A builder creates messages of the same type.
-  <A extends Message> A withHeader(A reply, long revision) {
+  public <A extends Message> A withHeader(A reply, long revision) {
     FieldDescriptor field = reply.getDescriptorForType().findFieldByName("header");
     return (A) reply.toBuilder().setField(field, header(revision)).build();
   }
 
   /// @param revision 0 for replies that do not concern keys
-  ResponseHeader header(long revision) {
+  public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
         .setClusterId(clusterId)
         .setMemberId(memberId)

@@ -135,7 +135,7 @@ public final class EtcdLink implements LeaderLink {
 
   /// Sends a call to the leader at most once, as a [io.raftctl.service.LeaderForwarder.Remote]. If
   /// this node has cut its link to the leader, nothing is sent.
-  <Q, A> CompletableFuture<A> send(Forwarding to, MethodDescriptor<Q, A> method, Q request) {
+  public <Q, A> CompletableFuture<A> send(Forwarding to, MethodDescriptor<Q, A> method, Q request) {
     Address leader = served.addressOf(to.leader());
     if (leader == null || served.faults().cutsTo(to.leader())) {
       return CompletableFuture.failedFuture(unsent());

@@ -1,4 +1,4 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.etcd.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.etcd.members;
 
 import static io.raftctl.security.ClientRole.OPERATE;
 
@@ -18,6 +18,8 @@ import io.raftctl.proto.etcd.MemberRemoveResponse;
 import io.raftctl.proto.etcd.MemberUpdateResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.server.etcd.EtcdIds;
+import io.raftctl.server.etcd.EtcdLink;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
@@ -38,7 +40,7 @@ import java.util.function.Function;
 /// member.
 ///
 /// @param scheme the scheme of the nodes' addresses, `http` or `https`
-/// @param learnersMax as in [EtcdSettings]
+/// @param learnersMax as in [io.raftctl.server.etcd.EtcdSettings]
 public record ClusterMethods(
     ServedNode served,
     MemberService service,

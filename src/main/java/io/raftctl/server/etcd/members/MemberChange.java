@@ -1,10 +1,11 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.etcd.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
 import io.raftctl.api.Refusal;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.server.etcd.EtcdIds;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberRequest;
 import io.raftctl.service.admin.ServedNode;

@@ -1,4 +1,4 @@
-package io.raftctl.server.etcd;
+package io.raftctl.server.etcd.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
