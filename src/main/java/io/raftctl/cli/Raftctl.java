@@ -2,7 +2,7 @@ package io.raftctl.cli;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
-import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;

@@ -3,7 +3,7 @@ package io.raftctl.cli;
 import io.raftctl.cli.bench.BenchCommand;
 import io.raftctl.cli.cert.CertCommand;
 import io.raftctl.cli.check.CheckCommand;
-import io.raftctl.cli.command.NodeCommand;
+import io.raftctl.cli.node.NodeCommand;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.etcd.EtcdCommand;

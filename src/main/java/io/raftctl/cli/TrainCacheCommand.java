@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.Deadline;
-import io.raftctl.cli.command.ForegroundNode;
+import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;

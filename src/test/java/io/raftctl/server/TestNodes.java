@@ -1,7 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.api.NodeLog;
-import io.raftctl.cli.command.ForegroundNode;
+import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.statemachine.exec.ExecSettings;
 
 /// Starts nodes in this process, with the pages that `raftctl node` gives them.

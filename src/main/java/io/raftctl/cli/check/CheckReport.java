@@ -1,7 +1,7 @@
 package io.raftctl.cli.check;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;

@@ -21,7 +21,7 @@ public final class TlsOptions {
   private final OptionSpec certificate;
   private final OptionSpec key;
 
-  TlsOptions(Syntax syntax) {
+  public TlsOptions(Syntax syntax) {
     authorities = syntax.option("--tls-ca", "FILE", "Use TLS, and trust these authorities.");
     certificate = syntax.option("--tls-cert", "FILE", "Certificate to present.");
     key = syntax.option("--tls-key", "FILE", "Private key of the certificate.");

@@ -1,7 +1,7 @@
 package io.raftctl.cli.learn;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;

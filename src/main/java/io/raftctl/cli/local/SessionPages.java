@@ -1,8 +1,8 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.Address;
-import io.raftctl.cli.command.EventRecording;
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.EventRecording;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.local;
 
-import io.raftctl.cli.command.ChildCommand;
-import io.raftctl.cli.command.CommandRun;
+import io.raftctl.cli.child.ChildCommand;
+import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.command.NewNode;
+import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.snapshot.RestoreFlags;

@@ -3,7 +3,7 @@ package io.raftctl.cli.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;

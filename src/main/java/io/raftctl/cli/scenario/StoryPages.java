@@ -1,6 +1,6 @@
 package io.raftctl.cli.scenario;
 
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;

@@ -2,7 +2,7 @@ package io.raftctl.cli.simulate;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.observers.RunObservers;

@@ -2,7 +2,7 @@ package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.command.NewNode;
+import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;

@@ -1,6 +1,6 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.cli.command.CommandRun;
+import io.raftctl.cli.child.CommandRun;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.cluster.process.AtExit;
 

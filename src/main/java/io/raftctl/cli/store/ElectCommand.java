@@ -2,9 +2,9 @@ package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.CommandRun;
+import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;

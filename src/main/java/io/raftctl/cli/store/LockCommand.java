@@ -1,6 +1,6 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.cli.command.ChildCommand;
+import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;

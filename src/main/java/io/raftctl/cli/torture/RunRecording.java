@@ -1,7 +1,7 @@
 package io.raftctl.cli.torture;
 
 import io.raftctl.api.Address;
-import io.raftctl.cli.command.EventRecording;
+import io.raftctl.cli.page.EventRecording;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.page.ClusterPage;

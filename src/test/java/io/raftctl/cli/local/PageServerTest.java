@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
-import io.raftctl.cli.command.EventRecording;
+import io.raftctl.cli.page.EventRecording;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;

@@ -2,7 +2,7 @@ package io.raftctl.cli.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.cli.command.PageFile;
+import io.raftctl.cli.page.PageFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.cli.command.NodeCommand;
 import io.raftctl.cli.command.Options;
+import io.raftctl.cli.node.NodeCommand;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;

@@ -1,4 +1,4 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.child;
 
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;

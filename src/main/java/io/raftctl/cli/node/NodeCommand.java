@@ -1,7 +1,8 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeLog;
+import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;

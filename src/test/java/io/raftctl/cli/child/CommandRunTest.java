@@ -1,4 +1,4 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.child;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

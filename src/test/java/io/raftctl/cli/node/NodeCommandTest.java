@@ -1,4 +1,4 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,10 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.PrivateFiles;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
 import io.raftctl.lab.page.ClusterPage;

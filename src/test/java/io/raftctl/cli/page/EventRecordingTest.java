@@ -1,4 +1,4 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.node;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.NodeLog;
+import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,7 +1,8 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.node;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
+import io.raftctl.cli.command.Options;
 import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.admin.ReservedIds;

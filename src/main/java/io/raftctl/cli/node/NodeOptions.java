@@ -1,6 +1,10 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
+import io.raftctl.cli.command.Durations;
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
+import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;

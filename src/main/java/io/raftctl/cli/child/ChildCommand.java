@@ -1,5 +1,7 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.child;
 
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Syntax;
 import io.raftctl.client.ClusterException;
 import io.raftctl.process.UserProgram;
 import java.util.List;

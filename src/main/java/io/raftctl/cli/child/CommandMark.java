@@ -1,4 +1,4 @@
-package io.raftctl.cli.command;
+package io.raftctl.cli.child;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
