@@ -5,7 +5,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.store.KeyEventReader;
+import io.raftctl.service.store.watch.KeyEventReader;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;

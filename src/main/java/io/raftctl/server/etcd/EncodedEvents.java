@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.service.budget.Budget;
-import io.raftctl.service.store.KeyWatch;
+import io.raftctl.service.store.watch.KeyWatch;
 import io.raftctl.store.keyspace.KeyChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -27,7 +27,7 @@ import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.LeaderLink;
-import io.raftctl.service.store.LeaseService;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
 import io.raftctl.transport.grpc.IoThread;

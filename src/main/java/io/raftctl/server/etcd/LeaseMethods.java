@@ -19,7 +19,7 @@ import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
-import io.raftctl.service.store.LeaseService;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;

@@ -1,6 +1,7 @@
 package io.raftctl.service.store;
 
 import io.raftctl.service.LeaderForwarder;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.keyspace.Request;
 import io.raftctl.store.keyspace.Result;
 import java.util.concurrent.CompletableFuture;

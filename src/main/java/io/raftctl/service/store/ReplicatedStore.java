@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The store of a running node, for the node's own work. Any thread may call.
-record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
+public record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
     implements NodeStore {
   @Override
   public @Nullable KeySpace keySpace() {
@@ -22,7 +22,7 @@ record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
 
   /// The keys for clients that accept old ones. Null also until the node has caught up once,
   /// because they could be older than those that it has shown before its start.
-  @Nullable KeySpace staleKeys() {
+  public @Nullable KeySpace staleKeys() {
     return node.hasCaughtUpOnce() ? local.keySpace() : null;
   }
 
@@ -75,7 +75,7 @@ record ReplicatedStore(Node node, KeyValueStore local, CommandService commands)
   }
 
   /// Like [#read], but only on the leader, which alone knows the times of leases.
-  void readAtLeader(Duration timeout, Consumer<KeySpace> done, Consumer<Answer> failed) {
+  public void readAtLeader(Duration timeout, Consumer<KeySpace> done, Consumer<Answer> failed) {
     NodeStatus now = status();
     if (now.leads()) {
       read(timeout, done, failed);

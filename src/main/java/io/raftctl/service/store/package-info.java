@@ -8,7 +8,7 @@
 /// WatchService      -> WatchStream -> KeyWatch <- ChangeNotifier
 /// ```
 ///
-/// Read [StoreService] first, [KeyWatch] for watches, and [LeaseTimes] for leases. The keys
+/// Read [StoreService] first, [io.raftctl.service.store.watch.KeyWatch] for watches, and [io.raftctl.service.store.lease.LeaseTimes] for leases. The keys
 /// themselves are in [io.raftctl.store.keyspace].
 @NullMarked
 package io.raftctl.service.store;

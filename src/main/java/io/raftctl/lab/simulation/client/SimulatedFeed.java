@@ -10,7 +10,7 @@ import io.raftctl.lab.simulation.invariants.WatchCheck;
 import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.store.WatchReply;
+import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeyValue;

@@ -4,7 +4,7 @@ import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.World;
-import io.raftctl.service.store.LeaseService;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.Lease;
 import io.raftctl.store.keyspace.Request;

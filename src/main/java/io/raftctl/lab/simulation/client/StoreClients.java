@@ -20,7 +20,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Entrance;
-import io.raftctl.service.store.LeaseService;
+import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionLimits;

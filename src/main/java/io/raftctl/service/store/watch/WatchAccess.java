@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.api.Refusal;
 import io.raftctl.service.Caller;

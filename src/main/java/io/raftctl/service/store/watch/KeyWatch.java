@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;

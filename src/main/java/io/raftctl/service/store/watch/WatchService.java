@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
@@ -6,6 +6,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.ReplicatedStore;
 import io.raftctl.store.keyspace.KeyRange;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -27,7 +28,7 @@ public final class WatchService {
   private final ChangeNotifier notifier;
   private final Set<WatchStream> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  WatchService(
+  public WatchService(
       ReplicatedStore store,
       Admission admission,
       Supplier<WatchStarts> starts,

@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import io.raftctl.node.NodeStatus;
 import io.raftctl.store.keyspace.KeySpace;

@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.api.Refusal;
 import io.raftctl.service.Background;
@@ -8,6 +8,7 @@ import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.ReplicatedStore;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.StoreException;

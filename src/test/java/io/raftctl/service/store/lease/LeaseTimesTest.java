@@ -1,11 +1,11 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.EchoNode;
-import io.raftctl.service.store.LeaseTimes.Renewal;
+import io.raftctl.service.store.lease.LeaseTimes.Renewal;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Lease;
 import io.raftctl.store.keyspace.Request;

@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

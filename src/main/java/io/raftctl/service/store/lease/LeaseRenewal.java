@@ -1,8 +1,9 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Background;
+import io.raftctl.service.store.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.Lease;
 import io.raftctl.store.keyspace.Request;

@@ -1,6 +1,7 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Background;
+import io.raftctl.service.store.NodeStore;
 import io.raftctl.store.keyspace.KeyChange;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;

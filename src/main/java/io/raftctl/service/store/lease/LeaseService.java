@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
@@ -6,6 +6,8 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.store.LeaderLink;
+import io.raftctl.service.store.ReplicatedStore;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
@@ -18,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// Renews and lists leases, and ends those whose time is over. The leader answers all requests,
-/// because it counts the time. Grants and revocations are writes ([StoreService#execute]).
+/// because it counts the time. Grants and revocations are writes ([io.raftctl.service.store.StoreService#execute]).
 public final class LeaseService {
   private final ReplicatedStore store;
   private final Admission admission;
@@ -39,7 +41,7 @@ public final class LeaseService {
   /// @param ids as in etcd, the lease that ends first comes first
   public record Listing(long revision, List<Long> ids) {}
 
-  LeaseService(
+  public LeaseService(
       ReplicatedStore store,
       Admission admission,
       LeaderForwarder leader,
@@ -55,16 +57,16 @@ public final class LeaseService {
     this.expiry = new LeaseExpiry(store, times, background);
   }
 
-  void start() {
+  public void start() {
     expiry.start();
   }
 
-  void close() {
+  public void close() {
     expiry.close();
   }
 
   /// Notes that a lease was granted, or has ended.
-  void changed(long id) {
+  public void changed(long id) {
     renewal.changed(id);
   }
 

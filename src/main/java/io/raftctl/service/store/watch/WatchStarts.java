@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// asked for its revision. A watch must also report each write that its client sends after the
 /// request, even if the client does not wait for the reply. So this node holds later writes back
 /// until the leader has answered.
-final class WatchStarts {
+public final class WatchStarts {
   private final Function<Caller, CompletableFuture<Long>> newestRevision;
   private final LeaderForwarder leader;
 
@@ -23,7 +23,7 @@ final class WatchStarts {
   /// The answer to the next question; null if no watch waits for it.
   private @Nullable CompletableFuture<Long> waiting;
 
-  WatchStarts(Function<Caller, CompletableFuture<Long>> newestRevision, LeaderForwarder leader) {
+  public WatchStarts(Function<Caller, CompletableFuture<Long>> newestRevision, LeaderForwarder leader) {
     this.newestRevision = newestRevision;
     this.leader = leader;
   }

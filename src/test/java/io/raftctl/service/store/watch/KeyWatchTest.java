@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
+import io.raftctl.service.store.NodeStore;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.Bytes;
 import io.raftctl.store.keyspace.KeyChange;

@@ -1,4 +1,4 @@
-package io.raftctl.service.store;
+package io.raftctl.service.store.lease;
 
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
