@@ -18,7 +18,7 @@ import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.ReadableText;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

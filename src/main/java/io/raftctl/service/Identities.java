@@ -8,7 +8,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.store.keyspace.KeySet;
+import io.raftctl.store.request.KeySet;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

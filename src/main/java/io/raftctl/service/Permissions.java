@@ -1,9 +1,9 @@
 package io.raftctl.service;
 
 import io.raftctl.security.ClientRole;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeySet;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeySet;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.statemachine.session.RequestState;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.StoreException;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CancellationException;

@@ -2,9 +2,9 @@ package io.raftctl.service;
 
 import io.raftctl.statemachine.access.KeyGrant;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeySet;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeySet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;

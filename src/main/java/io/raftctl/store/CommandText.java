@@ -1,7 +1,7 @@
 package io.raftctl.store;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.Request;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

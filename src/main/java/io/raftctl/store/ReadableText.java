@@ -1,13 +1,13 @@
 package io.raftctl.store;
 
 import io.raftctl.statemachine.Reply;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.RequestFormat;
-import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.ResultFormat;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.ResultFormat;
+import io.raftctl.store.request.StoreException;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;

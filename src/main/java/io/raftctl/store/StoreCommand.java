@@ -1,8 +1,8 @@
 package io.raftctl.store;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

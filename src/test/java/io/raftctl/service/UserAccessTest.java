@@ -16,7 +16,7 @@ import io.raftctl.statemachine.access.KeyGrant;
 import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.store.KeyValueStore;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.raftctl.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.Request;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

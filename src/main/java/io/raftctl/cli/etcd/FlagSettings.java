@@ -13,7 +13,7 @@ import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
-import io.raftctl.store.keyspace.RequestRules;
+import io.raftctl.store.request.RequestRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

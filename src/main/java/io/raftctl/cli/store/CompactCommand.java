@@ -7,7 +7,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Model.PositionalParamSpec;

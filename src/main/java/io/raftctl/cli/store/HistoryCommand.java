@@ -8,9 +8,9 @@ import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
 import io.raftctl.client.store.WatchFeed.Changes;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.io.IOException;
 import picocli.CommandLine.Model.PositionalParamSpec;
 

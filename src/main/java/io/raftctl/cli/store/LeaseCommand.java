@@ -14,7 +14,7 @@ import io.raftctl.client.store.Leases.TimedLease;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.CommandText;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

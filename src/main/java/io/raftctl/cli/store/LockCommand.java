@@ -9,7 +9,7 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

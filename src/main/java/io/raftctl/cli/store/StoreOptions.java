@@ -3,9 +3,9 @@ package io.raftctl.cli.store;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Lease;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
 

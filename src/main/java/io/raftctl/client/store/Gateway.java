@@ -2,10 +2,10 @@ package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,9 +3,9 @@ package io.raftctl.client.store;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient.Pairs;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,8 +9,8 @@ import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.ReadableText;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.RequestFormat;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 

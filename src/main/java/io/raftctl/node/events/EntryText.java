@@ -3,8 +3,8 @@ package io.raftctl.node.events;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.store.ReadableText;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.RequestFormat;
 
 /// The content of an entry in a few words.
 ///

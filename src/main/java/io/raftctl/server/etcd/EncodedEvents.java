@@ -5,7 +5,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.store.watch.KeyWatch;
-import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.request.KeyChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

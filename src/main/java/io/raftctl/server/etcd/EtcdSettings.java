@@ -5,7 +5,7 @@ import io.raftctl.api.CommandSize;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.store.Retention;
-import io.raftctl.store.keyspace.RequestRules;
+import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 /// @param requestBytesMax the largest write
 /// @param quotaBytes the size beyond which the store accepts only commands that do not increase it,
 ///   such as deletions and compactions
-/// @param historyBytes as in [io.raftctl.store.keyspace.Request.Settings]
+/// @param historyBytes as in [io.raftctl.store.request.Request.Settings]
 /// @param retention how much history the cluster keeps
 /// @param progressInterval how often idle watches report the newest revision, if their clients want
 ///   that

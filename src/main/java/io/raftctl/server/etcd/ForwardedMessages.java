@@ -13,9 +13,9 @@ import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.proto.etcd.TxnResponse;
-import io.raftctl.store.keyspace.KeyValue;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
 import java.util.List;
 
 /// The reverse of [StoreRequests] and [StoreReplies]: makes the messages that a node sends to the

@@ -21,8 +21,8 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.StoreService;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

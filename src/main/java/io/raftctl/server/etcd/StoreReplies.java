@@ -12,9 +12,9 @@ import io.raftctl.proto.etcd.ResponseHeader;
 import io.raftctl.proto.etcd.ResponseOp;
 import io.raftctl.proto.etcd.TxnResponse;
 import io.raftctl.server.connection.MessageView;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.Result;
 import java.util.List;
 
 /// Converts results of the store to messages of etcd.
@@ -126,7 +126,7 @@ final class StoreReplies {
     return reply.build();
   }
 
-  static KeyValue keyValue(io.raftctl.store.keyspace.KeyValue pair) {
+  static KeyValue keyValue(io.raftctl.store.request.KeyValue pair) {
     return KeyValue.newBuilder()
         .setKey(bytes(pair.key()))
         .setValue(bytes(pair.value()))

@@ -9,12 +9,12 @@ import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.etcd.RequestOp;
 import io.raftctl.proto.etcd.TxnRequest;
 import io.raftctl.service.RequestException;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.Request.Direction;
-import io.raftctl.store.keyspace.Request.Relation;
-import io.raftctl.store.keyspace.Request.Target;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Request.Direction;
+import io.raftctl.store.request.Request.Relation;
+import io.raftctl.store.request.Request.Target;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -15,7 +15,7 @@ import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
 import io.raftctl.service.store.watch.WatchService;
-import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.request.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.StoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;

@@ -3,8 +3,8 @@ package io.raftctl.server.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
 import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HexFormat;

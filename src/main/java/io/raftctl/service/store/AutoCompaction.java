@@ -1,8 +1,8 @@
 package io.raftctl.service.store;
 
 import io.raftctl.service.Background;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Compacts the history while this node leads, as a [CompactionSchedule] says.

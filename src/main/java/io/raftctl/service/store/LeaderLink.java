@@ -2,8 +2,8 @@ package io.raftctl.service.store;
 
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.store.lease.LeaseService;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
 import java.util.concurrent.CompletableFuture;
 
 /// Carries a request to the [StoreService] of the leader, where it arrives through

@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;

@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.KeyChange;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +18,7 @@ import org.pcollections.TreePMap;
 /// A chunk begins where the previous one ends, except after a restore: the revisions that it has
 /// skipped are a gap between two chunks.
 ///
-/// The history is short until the first [Request] is applied. So a cluster that gets only text
+/// The history is short until the first [io.raftctl.store.request.Request] is applied. So a cluster that gets only text
 /// commands needs little memory and has small snapshots.
 ///
 /// @param full all chunks but the last, by the revision at which they begin
@@ -207,7 +210,7 @@ record KeyHistory(
   /// Adds the events of the next revision.
   ///
   /// @param before all keys before these events, at the revision `last`
-  /// @param bytesMax as in [Request.Settings#historyBytes]
+  /// @param bytesMax as in [io.raftctl.store.request.Request.Settings#historyBytes]
   KeyHistory with(long last, KeyTree before, List<KeyChange> events, long bytesMax) {
     boolean begins = open.isFull();
     Chunk longer = (begins ? Chunk.startingAt(last) : open).with(events);

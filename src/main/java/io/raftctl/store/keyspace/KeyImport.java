@@ -1,5 +1,10 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -1,7 +1,16 @@
 package io.raftctl.store.keyspace;
 
 import io.raftctl.statemachine.StateMachine;
-import io.raftctl.store.keyspace.StoreException.Code;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestRules;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
+import io.raftctl.store.request.StoreException.Code;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collection;

@@ -1,8 +1,15 @@
 package io.raftctl.store.keyspace;
 
-import static io.raftctl.store.keyspace.FieldFormat.require;
+import static io.raftctl.store.request.FieldFormat.require;
 
 import io.raftctl.store.keyspace.KeyHistory.Chunk;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.FieldFormat;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.AbstractCollection;
 import java.util.Arrays;
 import java.util.Collection;

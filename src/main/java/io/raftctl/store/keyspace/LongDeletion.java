@@ -1,5 +1,11 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestRules;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;

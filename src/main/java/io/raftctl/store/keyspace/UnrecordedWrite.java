@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+
 /// The last write whose events were too many for the history. A watch of other keys continues after
 /// it.
 ///

@@ -6,7 +6,7 @@
 ///                                KeySpace.range, KeySpace.events: readers, without a lock
 /// ```
 ///
-/// Read [io.raftctl.store.keyspace.Request] first, then [io.raftctl.store.keyspace.KeySpace] and
+/// Read [io.raftctl.store.request.Request] first, then [io.raftctl.store.keyspace.KeySpace] and
 /// [io.raftctl.store.keyspace.KeyHistory]. `KeyTree` holds the keys. The package uses no clock and
 /// no thread, and iterates in the order of keys.
 @NullMarked

@@ -21,7 +21,7 @@ import io.raftctl.server.Requests;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.statemachine.access.AccessToken;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Request;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;

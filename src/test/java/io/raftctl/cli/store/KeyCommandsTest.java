@@ -12,7 +12,7 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.Result;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;

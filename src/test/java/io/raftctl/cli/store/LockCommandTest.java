@@ -16,7 +16,7 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;

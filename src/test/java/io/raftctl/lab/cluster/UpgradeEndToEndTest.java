@@ -21,7 +21,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;

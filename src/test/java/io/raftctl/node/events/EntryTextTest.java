@@ -11,10 +11,10 @@ import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.proto.etcd.WatchResponse;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

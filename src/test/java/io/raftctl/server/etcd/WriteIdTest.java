@@ -17,7 +17,7 @@ import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.raft.EntryId;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.store.keyspace.Result;
+import io.raftctl.store.request.Result;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;

@@ -3,9 +3,9 @@ package io.raftctl.server.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.KeyValue;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Objects;

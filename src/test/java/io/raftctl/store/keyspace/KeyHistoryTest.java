@@ -3,7 +3,14 @@ package io.raftctl.store.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.store.keyspace.StoreException.Code;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
+import io.raftctl.store.request.StoreException.Code;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;

@@ -2,6 +2,10 @@ package io.raftctl.store.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
 import io.raftctl.testing.Etcd;
 import java.nio.file.Path;
 import java.util.ArrayList;

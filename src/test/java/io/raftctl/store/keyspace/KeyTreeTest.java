@@ -2,6 +2,9 @@ package io.raftctl.store.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,9 @@ package io.raftctl.store.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeySet;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;

@@ -1,5 +1,8 @@
 package io.raftctl.store.keyspace;
 
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -43,7 +46,7 @@ public final class RandomRequests {
     return random.nextInt(200) == 0 ? Bytes.EMPTY : one(KEYS);
   }
 
-  KeyRange keys() {
+  public KeyRange keys() {
     return switch (random.nextInt(6)) {
       case 0, 1 -> new KeyRange(key(), one(KEYS));
       case 2 -> KeyRange.from(key());

@@ -6,6 +6,8 @@ import io.raftctl.fuzz.Inputs;
 import io.raftctl.fuzz.Mutation;
 import io.raftctl.statemachine.StateMachine.State;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.raftctl.client.store.logic;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;

@@ -19,7 +19,7 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.store.CommandText;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.RequestFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

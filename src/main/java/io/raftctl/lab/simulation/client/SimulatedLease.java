@@ -5,9 +5,9 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.service.store.lease.LeaseService;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.Lease;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

@@ -2,7 +2,7 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.lab.simulation.invariants.WatchCheck;
 import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
 
 /// A client that watches keys until the end of the run. If its watch ends, it starts another one:

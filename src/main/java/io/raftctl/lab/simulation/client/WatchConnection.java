@@ -16,7 +16,7 @@ import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.simulation.invariants;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.raftctl.lab.simulation.invariants;
 
-import static io.raftctl.store.keyspace.StoreException.require;
+import static io.raftctl.store.request.StoreException.require;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.Result;
-import io.raftctl.store.keyspace.StoreException;
-import io.raftctl.store.keyspace.StoreException.Code;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.Result;
+import io.raftctl.store.request.StoreException;
+import io.raftctl.store.request.StoreException.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.simulation.invariants;
 
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 import java.util.function.Supplier;
 
 /// Checks where one watch begins, and why it ends. [StoreHistory#checkEvents] checks its events.

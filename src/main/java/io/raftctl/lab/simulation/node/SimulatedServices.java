@@ -29,7 +29,7 @@ import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
 import io.raftctl.store.KeyValueStore;
-import io.raftctl.store.keyspace.RequestRules;
+import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -9,7 +9,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.store.ReadableText;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.RequestFormat;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

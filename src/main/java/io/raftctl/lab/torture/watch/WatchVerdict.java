@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture.watch;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

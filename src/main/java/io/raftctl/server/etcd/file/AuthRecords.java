@@ -11,7 +11,7 @@ import io.raftctl.proto.etcd.UserAddOptions;
 import io.raftctl.statemachine.access.KeyGrant;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.store.keyspace.Bytes;
+import io.raftctl.store.request.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;

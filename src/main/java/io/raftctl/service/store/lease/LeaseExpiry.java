@@ -4,8 +4,8 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Background;
 import io.raftctl.service.store.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.Request;
-import io.raftctl.store.keyspace.RequestFormat;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Revokes leases whose time is over, and records the times of others, while this node leads.

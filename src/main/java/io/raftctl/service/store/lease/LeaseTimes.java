@@ -2,8 +2,8 @@ package io.raftctl.service.store.lease;
 
 import io.raftctl.node.NodeStatus;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.Lease;
-import io.raftctl.store.keyspace.Request;
+import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

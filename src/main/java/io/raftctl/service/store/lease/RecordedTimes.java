@@ -2,7 +2,7 @@ package io.raftctl.service.store.lease;
 
 import io.raftctl.node.NodeStatus;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.Lease;
+import io.raftctl.store.request.Lease;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,10 +2,10 @@ package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Background;
 import io.raftctl.service.store.NodeStore;
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.StoreException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;

@@ -1,10 +1,10 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.store.keyspace.KeyChange;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
-import io.raftctl.store.keyspace.KeyValue;
-import io.raftctl.store.keyspace.StoreException;
+import io.raftctl.store.request.KeyValue;
+import io.raftctl.store.request.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -5,7 +5,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.Proof;
 import io.raftctl.service.RequestException;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.store.keyspace.KeyChange;
+import io.raftctl.store.request.KeyChange;
 import java.util.List;
 
 /// A reply on a stream of watches.

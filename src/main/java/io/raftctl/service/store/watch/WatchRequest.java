@@ -1,6 +1,6 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 
 /// A request on a stream of watches.
 public sealed interface WatchRequest {

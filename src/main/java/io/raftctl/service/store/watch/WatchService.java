@@ -7,7 +7,7 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.ReplicatedStore;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.KeyRange;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.raftctl.client.store.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,8 +2,8 @@ package io.raftctl.lab.simulation.invariants;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyValue;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.raftctl.lab.simulation.invariants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import org.junit.jupiter.api.Test;
 
 class StoreModelTest {

@@ -3,9 +3,9 @@ package io.raftctl.lab.torture.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.torture.watch.WatchVerdict.Report;
-import io.raftctl.store.keyspace.Bytes;
-import io.raftctl.store.keyspace.KeyRange;
-import io.raftctl.store.keyspace.KeyValue;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
+import io.raftctl.store.request.KeyValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,8 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.store.keyspace.RandomRequests;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

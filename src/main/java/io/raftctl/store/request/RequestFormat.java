@@ -1,6 +1,6 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
-import static io.raftctl.store.keyspace.FieldFormat.require;
+import static io.raftctl.store.request.FieldFormat.require;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -184,7 +184,7 @@ public final class RequestFormat {
     };
   }
 
-  /// Whether a request may be done in steps ([LongDeletion]). The first bytes show this.
+  /// Whether a request may be done in steps ([io.raftctl.store.keyspace.LongDeletion]). The first bytes show this.
   public static boolean mayNeedSteps(byte[] command) {
     return kind(command) == DELETE || kind(command) == REVOKE;
   }

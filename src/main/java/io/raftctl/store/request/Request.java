@@ -1,4 +1,4 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -91,11 +91,11 @@ public sealed interface Request {
   record Bounds(long min, long max) {
     public static final Bounds NONE = new Bounds(0, 0);
 
-    boolean isNone() {
+    public boolean isNone() {
       return min == 0 && max == 0;
     }
 
-    boolean contains(long revision) {
+    public boolean contains(long revision) {
       return (min == 0 || revision >= min) && (max == 0 || revision <= max);
     }
   }
@@ -203,7 +203,7 @@ public sealed interface Request {
   /// formats of release 0.3.0.
   ///
   /// @param historyBytes the size beyond which the store drops its oldest history; 0 for the limits
-  ///   of [KeyHistory]
+  ///   of [io.raftctl.store.keyspace.KeyHistory]
   /// @param isAtQuota whether the alarm of the quota is raised
   record Settings(long historyBytes, boolean isAtQuota) implements Request {
     public static final Settings DEFAULT = new Settings(0, false);

@@ -1,6 +1,6 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
-import static io.raftctl.store.keyspace.FieldFormat.require;
+import static io.raftctl.store.request.FieldFormat.require;
 
 import io.raftctl.statemachine.Reply;
 import java.io.ByteArrayInputStream;

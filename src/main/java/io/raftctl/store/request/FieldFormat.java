@@ -1,4 +1,4 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -17,7 +17,7 @@ import java.util.List;
 /// pair    new (1)  key (bytes)  value (bytes)  modRevision (number)
 ///         if new is 0: createRevision (number)  version (number)  lease (number)
 /// ```
-final class FieldFormat {
+public final class FieldFormat {
   private FieldFormat() {}
 
   @FunctionalInterface
@@ -48,12 +48,12 @@ final class FieldFormat {
     return ends;
   }
 
-  static void write(Bytes bytes, DataOutputStream out) throws IOException {
+  public static void write(Bytes bytes, DataOutputStream out) throws IOException {
     out.writeInt(bytes.length());
     bytes.writeTo(out);
   }
 
-  static Bytes bytes(DataInputStream in) throws IOException {
+  public static Bytes bytes(DataInputStream in) throws IOException {
     int length = endsWithin(Integer.BYTES, in) ? 0 : in.readInt();
     byte[] content = in.readNBytes(Math.max(0, length));
     require(content.length == length || in instanceof Start);
@@ -85,7 +85,7 @@ final class FieldFormat {
     return list;
   }
 
-  static void write(KeyValue pair, DataOutputStream out) throws IOException {
+  public static void write(KeyValue pair, DataOutputStream out) throws IOException {
     out.writeBoolean(pair.isNew());
     write(pair.key(), out);
     write(pair.value(), out);
@@ -97,7 +97,7 @@ final class FieldFormat {
     }
   }
 
-  static KeyValue pair(DataInputStream in) throws IOException {
+  public static KeyValue pair(DataInputStream in) throws IOException {
     boolean isNew = in.readBoolean();
     Bytes key = bytes(in);
     Bytes value = bytes(in);
@@ -140,7 +140,7 @@ final class FieldFormat {
     return all[position];
   }
 
-  static void require(boolean sound) throws IOException {
+  public static void require(boolean sound) throws IOException {
     if (!sound) {
       throw new IOException("its bytes are damaged or of a later release");
     }

@@ -1,4 +1,4 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import java.util.Arrays;
 

@@ -1,4 +1,4 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import org.pcollections.TreePSet;
 
@@ -15,19 +15,19 @@ public record Lease(long id, long ttlSeconds, long remainingSeconds, TreePSet<By
   /// The longest time to live.
   public static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
-  static Lease granted(long id, long ttlSeconds) {
+  public static Lease granted(long id, long ttlSeconds) {
     return new Lease(id, ttlSeconds, ttlSeconds, TreePSet.empty());
   }
 
-  Lease withRemaining(long seconds) {
+  public Lease withRemaining(long seconds) {
     return new Lease(id, ttlSeconds, Math.clamp(seconds, 0, ttlSeconds), keys);
   }
 
-  Lease with(Bytes key) {
+  public Lease with(Bytes key) {
     return new Lease(id, ttlSeconds, remainingSeconds, keys.plus(key));
   }
 
-  Lease without(Bytes key) {
+  public Lease without(Bytes key) {
     return new Lease(id, ttlSeconds, remainingSeconds, keys.minus(key));
   }
 }

@@ -1,8 +1,8 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
-import static io.raftctl.store.keyspace.StoreException.require;
+import static io.raftctl.store.request.StoreException.require;
 
-import io.raftctl.store.keyspace.StoreException.Code;
+import io.raftctl.store.request.StoreException.Code;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -1,10 +1,10 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.Reply;
-import io.raftctl.store.keyspace.StoreException.Code;
+import io.raftctl.store.request.StoreException.Code;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.raftctl.store.keyspace;
+package io.raftctl.store.request;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -77,7 +77,7 @@ public sealed class KeyValue {
   /// The key after a put.
   ///
   /// @param old the key before it; null if there was none
-  static KeyValue put(@Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
+  public static KeyValue put(@Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
     return old == null
         ? of(key, value, revision, revision, 1, lease)
         // Equal keys share their memory.
@@ -85,7 +85,7 @@ public sealed class KeyValue {
   }
 
   /// The record of a deletion.
-  static KeyValue deleted(Bytes key, long revision) {
+  public static KeyValue deleted(Bytes key, long revision) {
     return of(key, Bytes.EMPTY, 0, revision, 0, 0);
   }
 
@@ -128,11 +128,11 @@ public sealed class KeyValue {
   }
 
   /// The length of key and value.
-  int length() {
+  public int length() {
     return length;
   }
 
-  void addTo(Checksum hash) {
+  public void addTo(Checksum hash) {
     ByteBuffer numbers = ByteBuffer.allocate(5 * Long.BYTES);
     numbers.putLong(createRevision()).putLong(modRevision).putLong(version()).putLong(lease());
     // The length shows where the value begins.
