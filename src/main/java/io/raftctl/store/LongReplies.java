@@ -3,8 +3,8 @@ package io.raftctl.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.statemachine.Pieces;
-import io.raftctl.store.request.Bytes;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StateMachine;
+import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.keyspace.LongDeletion;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeySet;
-import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyValue;
-import io.raftctl.store.keyspace.LongDeletion;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.RequestFormat;
 import io.raftctl.store.request.Result;

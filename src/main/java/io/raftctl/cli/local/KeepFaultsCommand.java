@@ -4,17 +4,18 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterException;
+import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.script.CommandLine;
 import java.nio.file.Path;
 import java.util.function.Function;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// `keep-faults`: the [io.raftctl.lab.cluster.FaultKeeper] of a detached cluster. Only raftctl runs it.
+/// `keep-faults`: the [io.raftctl.lab.cluster.FaultKeeper] of a detached cluster. Only raftctl runs
+/// it.
 public final class KeepFaultsCommand extends Subcommand {
   private final Function<Report, CommandLine> commandLine;
   private final PositionalParamSpec directory =

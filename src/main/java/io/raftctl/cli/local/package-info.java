@@ -7,8 +7,8 @@
 /// processes, and `repl` the language of the prompt.
 ///
 /// [io.raftctl.cli.local.SessionPages] shows the cluster of a session as a page:
-/// [io.raftctl.cli.local.PageServer] serves it live, and [io.raftctl.cli.page.EventRecording]
-/// keeps the events for a file.
+/// [io.raftctl.cli.local.PageServer] serves it live, and [io.raftctl.cli.page.EventRecording] keeps
+/// the events for a file.
 @NullMarked
 package io.raftctl.cli.local;
 

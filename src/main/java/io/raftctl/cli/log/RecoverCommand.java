@@ -1,9 +1,9 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.ExitCode;

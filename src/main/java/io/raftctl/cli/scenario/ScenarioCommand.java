@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.cli.command.Options;
-import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;

@@ -2,8 +2,8 @@ package io.raftctl.cli.simulate;
 
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
-import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryOptions;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;

@@ -2,8 +2,8 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.child.ChildCommand;
-import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.child.CommandRun;
+import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;

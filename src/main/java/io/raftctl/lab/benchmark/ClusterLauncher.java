@@ -2,11 +2,11 @@ package io.raftctl.lab.benchmark;
 
 import io.raftctl.client.ClusterException;
 import io.raftctl.client.FileErrors;
+import io.raftctl.lab.cluster.ClusterPlan;
+import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
-import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Files;

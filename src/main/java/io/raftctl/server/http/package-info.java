@@ -9,7 +9,8 @@
 /// ```
 ///
 /// Read [PortSniffer] first, then [HttpConnection]. They handle bytes, limits and deadlines;
-/// [io.raftctl.server.routes.Router] finds the [io.raftctl.server.routes.Route] of a request in the table of its port.
+/// [io.raftctl.server.routes.Router] finds the [io.raftctl.server.routes.Route] of a request in the
+/// table of its port.
 @NullMarked
 package io.raftctl.server.http;
 

@@ -32,7 +32,8 @@ public final class Router implements Routes {
   private final int commandBytesMax;
 
   /// @param table its last route takes the requests that no other one does
-  /// @param hosts the hosts of the nodes, whose pages are not foreign ([io.raftctl.server.http.RequestOrigin])
+  /// @param hosts the hosts of the nodes, whose pages are not foreign
+  ///   ([io.raftctl.server.http.RequestOrigin])
   public Router(
       List<Route> table,
       AccessControl access,

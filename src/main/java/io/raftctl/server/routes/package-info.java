@@ -7,8 +7,8 @@
 ///                  +-> Login, LivePage              browsers
 /// ```
 ///
-/// Read [Router] first. [io.raftctl.server.RouteTable] lists the routes of each port. The HTML comes
-/// from the command line, as [Pages].
+/// Read [Router] first. [io.raftctl.server.RouteTable] lists the routes of each port. The HTML
+/// comes from the command line, as [Pages].
 @NullMarked
 package io.raftctl.server.routes;
 

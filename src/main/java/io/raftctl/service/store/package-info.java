@@ -8,8 +8,9 @@
 /// WatchService      -> WatchStream -> KeyWatch <- ChangeNotifier
 /// ```
 ///
-/// Read [StoreService] first, [io.raftctl.service.store.watch.KeyWatch] for watches, and [io.raftctl.service.store.lease.LeaseTimes] for leases. The keys
-/// themselves are in [io.raftctl.store.keyspace].
+/// Read [StoreService] first, [io.raftctl.service.store.watch.KeyWatch] for watches, and
+/// [io.raftctl.service.store.lease.LeaseTimes] for leases. The keys themselves are in
+/// [io.raftctl.store.keyspace].
 @NullMarked
 package io.raftctl.service.store;
 

@@ -18,8 +18,8 @@ import org.pcollections.TreePMap;
 /// A chunk begins where the previous one ends, except after a restore: the revisions that it has
 /// skipped are a gap between two chunks.
 ///
-/// The history is short until the first [io.raftctl.store.request.Request] is applied. So a cluster that gets only text
-/// commands needs little memory and has small snapshots.
+/// The history is short until the first [io.raftctl.store.request.Request] is applied. So a cluster
+/// that gets only text commands needs little memory and has small snapshots.
 ///
 /// @param full all chunks but the last, by the revision at which they begin
 /// @param open the last chunk, which takes the next events

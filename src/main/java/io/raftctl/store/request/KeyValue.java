@@ -77,7 +77,8 @@ public sealed class KeyValue {
   /// The key after a put.
   ///
   /// @param old the key before it; null if there was none
-  public static KeyValue put(@Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
+  public static KeyValue put(
+      @Nullable KeyValue old, Bytes key, Bytes value, long revision, long lease) {
     return old == null
         ? of(key, value, revision, revision, 1, lease)
         // Equal keys share their memory.

@@ -184,7 +184,8 @@ public final class RequestFormat {
     };
   }
 
-  /// Whether a request may be done in steps ([io.raftctl.store.keyspace.LongDeletion]). The first bytes show this.
+  /// Whether a request may be done in steps ([io.raftctl.store.keyspace.LongDeletion]). The first
+  /// bytes show this.
   public static boolean mayNeedSteps(byte[] command) {
     return kind(command) == DELETE || kind(command) == REVOKE;
   }

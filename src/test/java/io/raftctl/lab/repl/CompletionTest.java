@@ -2,11 +2,11 @@ package io.raftctl.lab.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.ClusterPlan;
-import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.scenario.ScenarioCluster;
 import io.raftctl.lab.script.Cluster;
 import io.raftctl.lab.script.ClusterPages;

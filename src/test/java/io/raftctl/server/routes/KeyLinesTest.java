@@ -3,8 +3,8 @@ package io.raftctl.server.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.store.request.Bytes;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
 import java.io.StringWriter;
 import java.util.List;

@@ -334,7 +334,8 @@ public record ClusterDirectory(Path path) {
   /// interrupts the caller, and an interrupt would close the file during the write.
   ///
   /// @param missing the current description if the file is missing
-  public ClusterDescription update(Change change, ClusterDescription missing) throws ClusterException {
+  public ClusterDescription update(Change change, ClusterDescription missing)
+      throws ClusterException {
     CompletableFuture<ClusterDescription> done = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("change of cluster.json")

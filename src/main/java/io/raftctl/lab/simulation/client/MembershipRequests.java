@@ -53,7 +53,8 @@ public final class MembershipRequests {
   /// the leader itself promotes or removes them.
   ///
   /// @return whether the node leads
-  public boolean change(SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
+  public boolean change(
+      SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
     if (!leader.leads()) {
       return false;
     }

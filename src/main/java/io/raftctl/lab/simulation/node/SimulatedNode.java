@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation.node;
 
-
 import io.raftctl.api.Address;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.RequestId;

@@ -20,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// Renews and lists leases, and ends those whose time is over. The leader answers all requests,
-/// because it counts the time. Grants and revocations are writes ([io.raftctl.service.store.StoreService#execute]).
+/// because it counts the time. Grants and revocations are writes
+/// ([io.raftctl.service.store.StoreService#execute]).
 public final class LeaseService {
   private final ReplicatedStore store;
   private final Admission admission;

@@ -1,8 +1,8 @@
 package io.raftctl.service.store.watch;
 
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
-import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.StoreException;
 import java.util.ArrayList;

@@ -23,7 +23,8 @@ public final class WatchStarts {
   /// The answer to the next question; null if no watch waits for it.
   private @Nullable CompletableFuture<Long> waiting;
 
-  public WatchStarts(Function<Caller, CompletableFuture<Long>> newestRevision, LeaderForwarder leader) {
+  public WatchStarts(
+      Function<Caller, CompletableFuture<Long>> newestRevision, LeaderForwarder leader) {
     this.newestRevision = newestRevision;
     this.leader = leader;
   }

@@ -109,7 +109,8 @@ public final class Bugs {
 
   /// @param change applied to each command of a session, with the commit index of the proposing
   ///   node
-  public static InjectedBug onCommands(BiFunction<SessionCommand.Once, Long, SessionCommand> change) {
+  public static InjectedBug onCommands(
+      BiFunction<SessionCommand.Once, Long, SessionCommand> change) {
     return new InjectedBug() {
       @Override
       public SessionCommand proposed(SessionCommand command, Raft raft) {

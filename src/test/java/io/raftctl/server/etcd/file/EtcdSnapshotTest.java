@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.statemachine.access.TestUsers;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
-import io.raftctl.store.request.Bytes;
-import io.raftctl.store.request.KeyChange;
-import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.keyspace.KeySpaceFormat;
 import io.raftctl.store.keyspace.RandomRequests;
+import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
+import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.StoreException;
 import java.io.ByteArrayInputStream;
