@@ -2,7 +2,7 @@
 /// (docs/use/http.md).
 ///
 /// ```
-/// RequestId, CommandSize, Problem          a request, and why it has failed
+/// RequestId, Problem, Refusal              a request, and why it has failed
 /// NodeReport, ClusterStatus -> Observation the status, and the rule for who leads
 /// Members, TokenList, BlockedLinks         the answers for operators
 /// Exchange -> SingleRequest                one HTTP request to an Address
@@ -11,7 +11,7 @@
 /// Read [io.raftctl.api.Problem] first. The package also has other code that both sides need: the
 /// choice of an id for a new node, and the atomic replacement of a file.
 ///
-/// The package imports only `security`, for TLS and access tokens.
+/// The package imports only `security`, for TLS and access tokens, and `raft.role`.
 @NullMarked
 package io.raftctl.api;
 

@@ -19,8 +19,8 @@
 /// The loop does not wait for a sync. So a slow sync does not delay heartbeats, and turns that end
 /// during a sync share the next sync. The price is one switch between two threads for each sync.
 ///
-/// Imports raft, storage, transport, statemachine and request; never servers, clients or the
-/// command line.
+/// Imports raft, storage, transport, statemachine and api; never servers, clients or the command
+/// line.
 @NullMarked
 package io.raftctl.node;
 

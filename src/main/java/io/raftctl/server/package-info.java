@@ -1,7 +1,7 @@
 /// A whole node: its ports, and the parts behind them.
 ///
 /// ```
-/// NodeServer -> NodePorts -> ClientPort -+-> server.http  RouteTable ---+
+/// NodeServer -> NodePorts -> ClientPort -+-> server.http  server.routes +
 ///     |                   -> HttpPort    +-> server.grpc  RpcMethod ----+--> service --> node
 ///     |                                      server.etcd: both kinds                      ^
 ///     +-> GrpcTransport <-----------------------------------------------------------------+
@@ -9,7 +9,7 @@
 ///
 /// Read [NodeServer] first, which explains the order of a start, then [NodeServices], which builds
 /// the service layer, and [RouteTable]. `server.connection` lets the connections of all ports draw
-/// on the node's budget.
+/// on the node's budget. `server.members` follows the addresses of the members.
 @NullMarked
 package io.raftctl.server;
 

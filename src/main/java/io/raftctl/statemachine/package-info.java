@@ -3,10 +3,10 @@
 /// [io.raftctl.statemachine.Reply] is its answer. Two interfaces extend it: one for the built-in
 /// store, and one for a program of the user. `session` wraps every state machine, and runs each
 /// request of a session at most once. `exec` runs a separate program as the state machine, and
-/// `token` has the access tokens.
+/// `access` has the access tokens and the users.
 ///
-/// Only `session` imports another layer, `api`. All but `exec` are deterministic: they depend on no
-/// clock, thread, locale or hash order.
+/// Of other layers they import `api`, and `exec` also `process`. All but `exec` are deterministic:
+/// they depend on no clock, thread, locale or hash order.
 @NullMarked
 package io.raftctl.statemachine;
 

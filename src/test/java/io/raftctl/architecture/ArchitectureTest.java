@@ -52,7 +52,9 @@ class ArchitectureTest {
             .map(JavaClass::getPackageName)
             .toList();
 
-    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.lab.simulation");
+    assertThat(users)
+        .containsOnly(
+            "io.raftctl.raft", "io.raftctl.lab.simulation.world", "io.raftctl.lab.simulation.node");
     assertThat(rules.getAllSubclasses())
         .extracting(JavaClass::getName)
         .containsExactly("io.raftctl.lab.simulation.world.MissingRule$RulesOfNode");

@@ -200,7 +200,7 @@ final class Rules {
                 root + ".store..",
                 root + ".node.events..",
                 root + ".service",
-                root + ".service.store",
+                root + ".service.store..",
                 root + ".service.budget",
                 root + ".client.logic",
                 root + ".client.store.logic",
@@ -213,8 +213,7 @@ final class Rules {
 
   private boolean isNotSimulated(JavaClass type) {
     return isOf(outermost(type), ".service", "Blocking")
-        || isOf(outermost(type), ".service", "MembersWatch")
-        || isOf(outermost(type), ".service.store", "KeyEventReader");
+        || isOf(outermost(type), ".service.store.watch", "KeyEventReader");
   }
 
   private static ArchCondition<JavaClass> useSomethingUnrepeatable() {

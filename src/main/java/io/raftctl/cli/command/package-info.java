@@ -1,4 +1,4 @@
-/// The commands `node` and `version`, and the options and other parts that several commands share.
+/// The parts of which commands are built, the options that several share, and `version`.
 ///
 /// A command builds its model in code and not by annotations, because reflection on annotations
 /// takes as long as the rest of a short command. So an option is a field of the

@@ -3,8 +3,8 @@
 ///
 /// [io.raftctl.cli.local.LocalClusterCommand] reads the options and starts a cluster.
 /// [io.raftctl.cli.local.ClusterSession] runs a prompt or a script on it, and
-/// [io.raftctl.cli.local.ClusterActions] acts on existing clusters. The package `cluster` has the
-/// processes, and `repl` the language of the prompt.
+/// [io.raftctl.cli.local.ClusterActions] acts on existing clusters. The package `lab.cluster` has
+/// the processes, and `lab.script` the language of the prompt.
 ///
 /// [io.raftctl.cli.local.SessionPages] shows the cluster of a session as a page:
 /// [io.raftctl.cli.local.PageServer] serves it live, and [io.raftctl.cli.page.EventRecording] keeps

@@ -10,16 +10,14 @@
 /// `cluster.json` in line with its processes. `ClusterMembers` adds and removes nodes,
 /// `ClusterLinks` cuts links, and `MachineFaultsClient` injects faults into the disk and the clock
 /// of a node. `ClusterClaim` reserves a name, a directory and ports. `NodeProcess` is one node with
-/// its process. `ClusterJson` is the contract with other processes and scripts, and
-/// `ClusterRegistry` lists the clusters of a user. The package `observed` asks the nodes for their
-/// state.
+/// its process.
 ///
 /// The `FaultKeeper` of a cluster runs the `FaultRequests` of other processes, and ends
 /// `TimedFaults`. Nodes end timed faults of their links themselves.
 ///
-/// A `ProcessIdentity` has the pid and the start time of a process, so that signals do not reach a
-/// later process with the same pid. `ProcessStat` has the state of a process on Linux. This package
-/// starts `raftctl node` as a program and never imports the node.
+/// The package `directory` has the files of a cluster, `process` has identities and signals, and
+/// `observed` asks the nodes for their state. These packages start `raftctl node` as a program, and
+/// never import the node.
 @NullMarked
 package io.raftctl.lab.cluster;
 

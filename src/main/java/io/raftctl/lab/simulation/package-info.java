@@ -13,13 +13,11 @@
 ///
 /// Read the files in this order:
 /// 1. [io.raftctl.lab.simulation.Simulation]: the run of one seed.
-/// 2. [io.raftctl.lab.simulation.ScriptedWorld]: a world, and the actions that are possible in it. Each
-///    action is recorded, so that a run can be repeated and shrunk (package `script`).
-/// 3. `SimulatedNode`: a machine with a disk. `NodeRun`: the node on it, from a start to a crash.
-/// 4. `SimulatedNetwork`, `SimulatedClients`, `DiskTrouble` and `DiskRot`: the surroundings of a
-///    node.
-/// 5. `StoreClients`: the clients of the store. Each is a `ClientProcess`, and reaches the
-///    `SimulatedServices` of a node.
+/// 2. [io.raftctl.lab.simulation.ScriptedWorld]: a world, and the actions that are possible in it.
+///    Each action is recorded, so that a run can be repeated and shrunk (package `script`).
+/// 3. The package `world`: the nodes together, and their network.
+/// 4. The package `node`: a machine with a disk, and the node on it.
+/// 5. The package `client`: the clients, which reach the services of a node.
 /// 6. The package `invariants`: the rules that must hold in every world. `FinalAgreement`: the
 ///    state that a cluster must reach after the last fault.
 /// 7. The package `coverage`: how much the seeds have tested.
@@ -33,7 +31,7 @@
 /// not simulated; the end-to-end tests cover them. `MembershipRequests` sends the same requests as
 /// a server whose node joins or has moved.
 ///
-/// The package imports `service` and everything below it, `events`, `linearizability`, and the
+/// The package imports `service` and everything below it, `node.events`, `linearizability`, and the
 /// logic of `client`. It never reads a clock, starts a thread, or iterates in hash order, so the
 /// same seed gives the same trace.
 @NullMarked

@@ -1,13 +1,14 @@
-/// Translates the protocol of etcd 3.4, and keys over plain HTTP, to requests of the
-/// [io.raftctl.service.store.StoreService]. `docs/use/etcd.md` lists the calls.
+/// Translates the protocol of etcd to requests of the [io.raftctl.service.store.StoreService].
+/// `docs/use/etcd.md` lists the calls.
 ///
 /// ```
 /// KvMethods, LeaseMethods, WatchMethod --+-- StoreRequests --> StoreService --> StoreReplies
 /// ElectionMethods -> Candidates ---------+                         |
-/// KeyRoutes (/kv) -----------------------+                     EtcdLink --> the leader's KvMethods
+///                                                              EtcdLink --> the leader's KvMethods
 /// ```
 ///
-/// Read [KvMethods] first. The package `json` offers the same methods as JSON.
+/// Read [KvMethods] first. The package `json` offers the same methods as JSON, `members` has the
+/// methods for members, and `file` reads and writes the snapshots of etcd.
 @NullMarked
 package io.raftctl.server.etcd;
 

@@ -9,8 +9,7 @@
 /// ```
 ///
 /// Read [PortSniffer] first, then [HttpConnection]. They handle bytes, limits and deadlines;
-/// [io.raftctl.server.routes.Router] finds the [io.raftctl.server.routes.Route] of a request in the
-/// table of its port.
+/// `server.routes` answers the requests.
 @NullMarked
 package io.raftctl.server.http;
 
