@@ -331,4 +331,14 @@ class LocalClusterEndToEndTest {
       raftctl.order("local-cluster", "rm", "apart").run().assertExit(0);
     }
   }
+
+  @Test
+  @LongRun
+  void commandsAtThePromptOfAClusterWithTlsGetItsCertificates() throws Exception {
+    String script =
+        "wait leader 1m\nput k v --timeout 1m\nbench start --nodes 1 --runs 1\nget k --timeout 1m";
+    ProcessRun run = raftctl.script(script, "local-cluster", "-n", "1", "--tls", "--ephemeral");
+    run.assertExit(0);
+    assertThat(run.out()).contains("OK\n").endsWith("v\n");
+  }
 }
