@@ -23,7 +23,7 @@ class LinksTest {
   @Test
   void linksLeadToFilesAndHeadings() throws IOException {
     List<String> broken = new ArrayList<>();
-    for (Path page : files(".md", "README.md", "CHANGELOG.md", "docs")) {
+    for (Path page : files(".md", "README.md", "CHANGELOG.md", "docs", ".github")) {
       Matcher link = LINK.matcher(Files.readString(page));
       while (link.find()) {
         if (!link.group(1).contains(":") && !leadsSomewhere(page, link.group(1), link.group(2))) {

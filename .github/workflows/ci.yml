@@ -1,0 +1,38 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    # .ci/install-programs needs Debian's packages. Some tests need network namespaces and loop devices.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size=8g
+    steps:
+      - name: Install the tools
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git maven procps
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The tests build the earlier releases from their commits.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run the checks
+        run: |
+          git config --global --add safe.directory '*'
+          .ci/run
