@@ -52,9 +52,7 @@ class ArchitectureTest {
             .map(JavaClass::getPackageName)
             .toList();
 
-    assertThat(users)
-        .containsOnly(
-            "io.raftctl.raft", "io.raftctl.lab.simulation.world", "io.raftctl.lab.simulation.node");
+    assertThat(users).containsOnly("io.raftctl.raft", "io.raftctl.lab.simulation.world");
     assertThat(rules.getAllSubclasses())
         .extracting(JavaClass::getName)
         .containsExactly("io.raftctl.lab.simulation.world.MissingRule$RulesOfNode");

@@ -8,9 +8,9 @@
 /// LoadResult  Connection -> the client of the stream, or EtcdConnection with Watchers
 /// ```
 ///
-/// Read [io.raftctl.lab.benchmark.LoadRun] first, then [io.raftctl.lab.benchmark.ClosedLoop]. These two and
-/// [io.raftctl.lab.benchmark.CommandTimes] measure any cluster. `ClusterTimes` starts its own clusters
-/// with [io.raftctl.lab.benchmark.ClusterLauncher].
+/// Read [io.raftctl.lab.benchmark.LoadRun] first, then [io.raftctl.lab.benchmark.ClosedLoop]. These
+/// two and [io.raftctl.lab.benchmark.CommandTimes] measure any cluster. `ClusterTimes` starts its
+/// own clusters with [io.raftctl.lab.benchmark.ClusterLauncher].
 ///
 /// The package never prints, and never imports the code of a node. `docs/develop/performance.md`
 /// has the figures.

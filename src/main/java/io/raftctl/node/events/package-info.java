@@ -6,11 +6,11 @@
 ///   a real node --> NodeEvents --> NodeFeed --> EventJson --> EventMerge --> a live page
 /// ```
 ///
-/// Read [io.raftctl.node.events.Event] first, then [io.raftctl.node.events.NodeEvents], which compares a node
-/// with its last reported state. The thread of the loop creates small records only;
-/// [io.raftctl.node.events.EventJson] makes text of them, on any other thread. `docs/test/events.md`
-/// describes the format. A simulation reports all events, a real node those that
-/// [io.raftctl.node.events.LiveChoice] chooses.
+/// Read [io.raftctl.node.events.Event] first, then [io.raftctl.node.events.NodeEvents], which
+/// compares a node with its last reported state. The thread of the loop creates small records only;
+/// [io.raftctl.node.events.EventJson] makes text of them, on any other thread.
+/// `docs/test/events.md` describes the format. A simulation reports all events, a real node those
+/// that [io.raftctl.node.events.LiveChoice] chooses.
 ///
 /// Imports `raft`, `transport`, `node` and `statemachine`; knows neither HTTP nor HTML.
 @NullMarked

@@ -1,6 +1,7 @@
 package io.raftctl.store.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.store.keyspace.RandomRequests;
 import java.util.ArrayList;
@@ -23,9 +24,27 @@ class KeySetBuilderTest {
       }
       for (int count = 0; count < 10; count++) {
         Bytes key = random.keys().start();
+        if (key.isEmpty()) {
+          continue; // No request with this key is compared with ranges.
+        }
         boolean expected = added.stream().anyMatch(range -> range.contains(key));
         assertThat(union.contains(key)).as("%s in %s", key, added).isEqualTo(expected);
       }
     }
+  }
+
+  /// As in etcd.
+  @Test
+  void transactionMayPutAKeyThatItDeletesOnlyByARangeWithoutAnEnd() throws Exception {
+    RequestRules.check(deleteAndPut(new KeyRange(Bytes.of("a"), Bytes.EMPTY.with(0))));
+    assertThatThrownBy(
+            () -> RequestRules.check(deleteAndPut(new KeyRange(Bytes.of("a"), Bytes.of("c")))))
+        .hasMessage("DUPLICATE_KEY");
+  }
+
+  private static Request deleteAndPut(KeyRange deleted) {
+    Request.Put put = new Request.Put(Bytes.of("b"), Bytes.EMPTY, 0, false, false, false);
+    return new Request.Txn(
+        List.of(), List.of(new Request.DeleteRange(deleted, false), put), List.of());
   }
 }

@@ -1,7 +1,8 @@
 /// The disk of a simulated machine, and the ways in which its data are damaged.
 ///
-/// Read [io.raftctl.lab.simulation.disk.SimulatedDisk] first: the data that a process sees, the stored
-/// data, and how a crash treats the difference. `Content` is the content of one file on this disk.
+/// Read [io.raftctl.lab.simulation.disk.SimulatedDisk] first: the data that a process sees, the
+/// stored data, and how a crash treats the difference. `Content` is the content of one file on this
+/// disk.
 ///
 /// Two kinds of damage affect synced bytes of the log while a node is down.
 /// [io.raftctl.lab.simulation.disk.EntryRot] flips bits in the data of one entry. In

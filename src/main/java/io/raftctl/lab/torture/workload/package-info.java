@@ -6,8 +6,8 @@
 ///         LockRoutine, LeaseLockRoutine, BankRoutine, WatchRoutine
 /// ```
 ///
-/// Read [io.raftctl.lab.torture.workload.RecordingClient] first: it defines the results that a client
-/// may record.
+/// Read [io.raftctl.lab.torture.workload.RecordingClient] first: it defines the results that a
+/// client may record.
 @NullMarked
 package io.raftctl.lab.torture.workload;
 
