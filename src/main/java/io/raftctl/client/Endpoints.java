@@ -73,7 +73,7 @@ public record Endpoints(
 
   /// A client of one node of this cluster.
   public NodeClient node(Address address, Deadline deadline) {
-    return new NodeClient(address, credentials, deadline, deadline);
+    return new NodeClient(address, credentials, deadline);
   }
 
   /// The endpoints of the first source that has some: the option, the prompt, the environment, the

@@ -78,8 +78,7 @@ final class FlagSettings {
         files.ofMembers(listen, Stream.concat(advertised.stream(), ports.stream()).toList());
     ClientCredentials credentials = ClientCredentials.of(tls == null ? null : tls.outgoing());
     MemberDirectory folders = new MemberDirectory(new RestoredDirectory(data, logs));
-    InitialMembers member =
-        InitialMembers.of(flags, advertised, listen.isTls(), credentials, folders, log);
+    InitialMembers member = InitialMembers.of(flags, advertised, credentials, folders, log);
     Path folder = folders.data();
     if (!folder.equals(data) && MemberDirectory.isBegun(data)) {
       log.warn("uses the data in %s, and not the other data in %s".formatted(folder, data));

@@ -50,20 +50,19 @@ record InitialMembers(
   /// The membership of the node that has this data directory.
   ///
   /// @param own the URLs of this node for other members
-  /// @param isTls whether this node uses TLS with other members
+  /// @param credentials those of this node for other members
   /// @param log takes a line before a copy, which may take minutes
   /// @throws ClusterException if a flag is wrong, if the data directory is unusable, or if the
   ///   cluster to join does not answer or does not know this node
   static InitialMembers of(
       FlagValues flags,
       List<EtcdUrl> own,
-      boolean isTls,
       ClientCredentials credentials,
       MemberDirectory directory,
       NodeLog log)
       throws ClusterException {
     try {
-      InitialMembers found = find(flags, own, isTls, credentials, directory, log);
+      InitialMembers found = find(flags, own, credentials, directory, log);
       return flags.isOn("force-new-cluster") ? found.alone(directory, log) : found;
     } catch (SnapshotDamagedException e) {
       throw ClusterException.local(String.valueOf(e.getMessage()), "restore the snapshot again");
@@ -78,7 +77,6 @@ record InitialMembers(
   private static InitialMembers find(
       FlagValues flags,
       List<EtcdUrl> own,
-      boolean isTls,
       ClientCredentials credentials,
       MemberDirectory directory,
       NodeLog log)
@@ -100,7 +98,7 @@ record InitialMembers(
         return known;
       }
     }
-    ListedMembers listed = ListedMembers.of(flags, own, isTls, restored);
+    ListedMembers listed = ListedMembers.of(flags, own, credentials.identity() != null, restored);
     String token = legalName(flags.text("initial-cluster-token", "etcd-cluster"));
     String state =
         flags.parse("initial-cluster-state", "new", it -> Options.oneOf(it, "new", "existing"));

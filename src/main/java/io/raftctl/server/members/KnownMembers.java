@@ -1,7 +1,6 @@
 package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
-import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
