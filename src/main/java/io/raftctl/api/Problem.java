@@ -86,12 +86,14 @@ public record Problem(
         : new Problem(code, line.substring(0, end), line.substring(end + 2));
   }
 
-  /// The problem in a line that ends with this hint ([#line]).
-  public static Problem of(ErrorCode code, String line, String hint) {
-    String end = "; " + hint;
-    return !hint.isEmpty() && line.endsWith(end)
-        ? new Problem(code, line.substring(0, line.length() - end.length()), hint)
-        : new Problem(code, line, "");
+  /// Reads a [#line] that a node has sent.
+  ///
+  /// @param hint null if the node sends it only in the line, as earlier releases and the relay do
+  public static Problem received(ErrorCode code, String line, @Nullable String hint) {
+    int end = line.lastIndexOf("; " + (hint == null ? "" : hint));
+    return end < 0 || "".equals(hint)
+        ? new Problem(code, line, "")
+        : new Problem(code, line.substring(0, end), line.substring(end + 2));
   }
 
   /// The same problem with this request id.

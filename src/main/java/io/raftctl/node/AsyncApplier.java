@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.node.NodeRequest.Query;
 import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
@@ -17,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,9 +54,7 @@ public final class AsyncApplier implements Applier {
   /// Whether all members know the format of a [ReplyMark].
   private boolean marksReplies;
 
-  private final ReentrantLock lock = new ReentrantLock();
-
-  // Guarded by the lock.
+  // Guarded by this object.
   private long committed;
   private List<Effects.ReadIndex> reads = new ArrayList<>();
   private List<Runnable> results = new ArrayList<>();
@@ -67,7 +65,7 @@ public final class AsyncApplier implements Applier {
   private final List<Consumer<@Nullable AppliedState>> takers = new ArrayList<>();
 
   private long stateAfter;
-  private @Nullable AppliedState installing;
+  private volatile @Nullable AppliedState installing;
 
   // Owned by the worker.
   private final InlineApplier applier;
@@ -141,10 +139,13 @@ public final class AsyncApplier implements Applier {
     pending.waitFor(replies.unanswered());
     ReplyMark due = replies.due();
     if (due != null) {
-      toCore.accept(pending.propose(due.command(), MARK_TICKS_MAX, _ -> replies.ended(due)));
+      NodeRequest mark = new NodeRequest.Submit(due.command());
+      toCore.accept(pending.open(mark, MARK_TICKS_MAX, _ -> replies.ended(due)));
     }
     if (!newlyCommitted.isEmpty()) {
-      locked(() -> committed = newlyCommitted.getLast().index());
+      synchronized (this) {
+        committed = newlyCommitted.getLast().index();
+      }
       workCame.run();
     }
   }
@@ -152,12 +153,11 @@ public final class AsyncApplier implements Applier {
   @Override
   public void readable(List<Effects.ReadIndex> confirmed) {
     List<Effects.ReadIndex> refused = new ArrayList<>();
-    locked(
-        () -> {
-          for (Effects.ReadIndex read : confirmed) {
-            (reads.size() < READS_MAX ? reads : refused).add(read);
-          }
-        });
+    synchronized (this) {
+      for (Effects.ReadIndex read : confirmed) {
+        (reads.size() < READS_MAX ? reads : refused).add(read);
+      }
+    }
     for (Effects.ReadIndex read : refused) {
       pending.settle(
           read.ticket(), new Answer.Unavailable("too many reads wait for the state machine"));
@@ -186,8 +186,8 @@ public final class AsyncApplier implements Applier {
 
   /// The log may soon lack the entries in this snapshot, so the worker continues after them.
   @Override
-  public void received(AppliedState state) {
-    locked(() -> installing = newest(installing, state));
+  public synchronized void received(AppliedState state) {
+    installing = newest(installing, state);
     workCame.run();
   }
 
@@ -196,23 +196,19 @@ public final class AsyncApplier implements Applier {
   }
 
   @Override
-  public void state(Consumer<@Nullable AppliedState> taker) {
-    locked(
-        () -> {
-          stateAfter = takers.isEmpty() ? committed : stateAfter;
-          takers.add(taker);
-        });
+  public synchronized void state(Consumer<@Nullable AppliedState> taker) {
+    stateAfter = takers.isEmpty() ? committed : stateAfter;
+    takers.add(taker);
     workCame.run();
   }
 
   /// Runs the results that the worker has produced since the last turn.
   private void collect() {
     List<Runnable> done = new ArrayList<>();
-    locked(
-        () -> {
-          done.addAll(results);
-          results.clear();
-        });
+    synchronized (this) {
+      done.addAll(results);
+      results.clear();
+    }
     done.forEach(Runnable::run);
     if (done.size() >= RESULTS_MAX) {
       workCame.run(); // The worker paused because the queue was full.
@@ -237,7 +233,7 @@ public final class AsyncApplier implements Applier {
   // A later snapshot with an equal state must not be dropped.
   @SuppressWarnings("ReferenceEquality")
   private boolean install() {
-    AppliedState state = installing();
+    AppliedState state = installing;
     if (state == null) {
       return false;
     }
@@ -248,17 +244,10 @@ public final class AsyncApplier implements Applier {
       replies.restored(state.last().index());
       applier.restore(state);
     }
-    locked(() -> installing = installing == state ? null : installing);
-    return true;
-  }
-
-  private @Nullable AppliedState installing() {
-    lock.lock();
-    try {
-      return installing;
-    } finally {
-      lock.unlock();
+    synchronized (this) {
+      installing = installing == state ? null : installing;
     }
+    return true;
   }
 
   private boolean work() {
@@ -272,8 +261,7 @@ public final class AsyncApplier implements Applier {
     List<Effects.ReadIndex> confirmed;
     boolean stateWanted;
     long earliestState;
-    lock.lock();
-    try {
+    synchronized (this) {
       if (results.size() >= RESULTS_MAX) {
         return false;
       }
@@ -282,8 +270,6 @@ public final class AsyncApplier implements Applier {
       reads = new ArrayList<>();
       stateWanted = !takers.isEmpty();
       earliestState = stateAfter;
-    } finally {
-      lock.unlock();
     }
     applier.readable(confirmed);
     if (applier.more()) {
@@ -318,11 +304,10 @@ public final class AsyncApplier implements Applier {
       base = now;
     }
     List<Consumer<@Nullable AppliedState>> waiting = new ArrayList<>();
-    locked(
-        () -> {
-          waiting.addAll(takers);
-          takers.clear();
-        });
+    synchronized (this) {
+      waiting.addAll(takers);
+      takers.clear();
+    }
     waiting.forEach(taker -> taker.accept(now));
   }
 
@@ -337,7 +322,9 @@ public final class AsyncApplier implements Applier {
     } catch (IndexOutOfBoundsException e) {
       return false; // A snapshot has replaced these entries and will be installed next.
     } catch (DamagedEntryException e) {
-      locked(() -> committed = Math.min(committed, next - 1));
+      synchronized (this) {
+        committed = Math.min(committed, next - 1);
+      }
       // The core commits the entry again once it is repaired.
       toCore.accept(new Input.Unreadable(e.entry(), true));
       return false;
@@ -358,19 +345,12 @@ public final class AsyncApplier implements Applier {
     }
   }
 
-  private void locked(Runnable action) {
-    lock.lock();
-    try {
-      action.run();
-    } finally {
-      lock.unlock();
-    }
-  }
-
   /// Sends results to the loop.
   private final class Results implements WaitingClients {
     private void send(Runnable result) {
-      locked(() -> results.add(result));
+      synchronized (AsyncApplier.this) {
+        results.add(result);
+      }
       resultsCame.run();
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// linearizable read (thesis §6.4), and waits for its answer.
 ///
 /// The loop's thread owns it, except for [#isOver] and [#wasOver].
-public final class CatchUp {
+final class CatchUp {
   /// A read without an answer is repeated after this time.
   private static final long READ_TICKS_MAX = 10_000;
 
@@ -35,7 +35,7 @@ public final class CatchUp {
   private volatile boolean wasOver;
 
   /// @param toCore takes an input for the next turn
-  public CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
+  CatchUp(PendingRequests pending, Consumer<? super Input> toCore) {
     this.pending = pending;
     this.toCore = toCore;
   }
@@ -43,7 +43,7 @@ public final class CatchUp {
   /// The node has taken a turn.
   ///
   /// @param leaderNow the leader of `termNow`, or null if the node knows none
-  public void turned(long termNow, @Nullable NodeId leaderNow) {
+  void turned(long termNow, @Nullable NodeId leaderNow) {
     if (termNow != term || !Objects.equals(leaderNow, leader)) {
       term = termNow;
       leader = leaderNow;
@@ -54,7 +54,9 @@ public final class CatchUp {
     if (leader != null && !isOver && !isReading && pending.ticks() != failedTick) {
       isReading = true;
       long asked = changes;
-      toCore.accept(pending.confirm(READ_TICKS_MAX, answer -> answered(asked, answer)));
+      toCore.accept(
+          pending.open(
+              new NodeRequest.Confirm(), READ_TICKS_MAX, answer -> answered(asked, answer)));
     }
   }
 
@@ -70,12 +72,12 @@ public final class CatchUp {
   }
 
   /// Whether it has applied all that. False while it knows no leader. Any thread may call this.
-  public boolean isOver() {
+  boolean isOver() {
     return isOver;
   }
 
   /// Whether [#isOver] has been true since the start. Any thread may call this.
-  public boolean wasOver() {
+  boolean wasOver() {
     return wasOver;
   }
 }

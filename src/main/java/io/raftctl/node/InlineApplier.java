@@ -1,6 +1,7 @@
 package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.node.NodeRequest.Query;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
@@ -247,9 +248,10 @@ public final class InlineApplier implements Applier {
 
   private Answer answer(Query query) {
     return switch (query) {
-      case Query.Confirmation() -> new Answer.Done(applied, NOTHING);
-      case Query.Command(byte[] command) -> new Answer.Done(applied, machine.query(command));
-      case Query.StateOf(RequestId id, long since) ->
+      case NodeRequest.Confirm() -> new Answer.Done(applied, NOTHING);
+      case NodeRequest.Read(byte[] command, _, _) ->
+          new Answer.Done(applied, machine.query(command));
+      case NodeRequest.StateOf(RequestId id, long since) ->
           new Answer.Known(applied, machine.requestState(id, since));
     };
   }

@@ -1,109 +1,279 @@
 package io.raftctl.node;
 
-import io.raftctl.api.RequestId;
+import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.Configuration;
-import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.statemachine.Reply;
+import io.raftctl.raft.log.DamagedEntryException;
+import io.raftctl.statemachine.StateMachine;
+import io.raftctl.statemachine.StoreMachine;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.storage.LogStore;
+import io.raftctl.storage.StorageException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A running node, as servers use it. Any thread may call any method. Only [#close] waits for other
-/// threads, and only [#committed] reads the disk.
-public interface Node extends AutoCloseable {
-  /// Proposes a command, a cancellation or a change of access. `done` is called exactly once with
-  /// the outcome, on a thread of the node or on the caller's thread, and must not block.
+/// A node as the service layer uses it. [RunningNode] or the simulator takes its turns.
+///
+/// The ports are bound before the data directory is opened, so a node also answers before it has
+/// [begun][#begin]. Any thread may call. No method waits, and only [#committed] reads the disk.
+public class Node {
+  /// New commands are refused while more entries than this are committed and not applied.
+  private static final long UNAPPLIED_MAX = 100_000;
+
+  private static final long COMMITTED_BYTES_MAX = 1 << 20;
+
+  /// The parts of a node that has opened its data directory.
   ///
-  /// @param timeout the time after which the outcome is [Answer.Indeterminate] if there is none yet
-  void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done);
+  /// @param hasLeases whether it answers lease reads
+  /// @param offer adds an input to the inbox if there is room
+  /// @param put adds an input in any case
+  public record Parts(
+      NodeLoop loop,
+      SessionMachine sessions,
+      StateMachine machine,
+      LogStore log,
+      Duration tick,
+      boolean hasLeases,
+      Predicate<Input> offer,
+      Consumer<Input> put) {}
 
-  /// Reads (thesis §6.4); `done` as in [#submit]. The answer reflects the state at the confirmed
-  /// index or a later one, even if its text is produced later ([Reply#isMadeLater]).
+  public final PendingRequests pending = new PendingRequests();
+  private final NodeCounters counters = new NodeCounters();
+  private final CatchUp catchUp = new CatchUp(pending, input -> parts().put.accept(input));
+  private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
+  private final Queue<Runnable> conditions = new ConcurrentLinkedQueue<>();
+  private final NodeClock clock;
+  private final AccessTable copy;
+  private volatile NodeStatus status;
+  private volatile @Nullable Parts parts;
+
+  /// @param copy the tokens and users that the node knew before its start
+  public Node(NodeId id, NodeClock clock, AccessTable copy) {
+    this.status = NodeStatus.starting(id);
+    this.clock = clock;
+    this.copy = copy;
+  }
+
+  /// Passes requests on to the loop from now on.
+  public void begin(Parts started, NodeStatus first) {
+    status = first;
+    parts = started;
+  }
+
+  private Parts parts() {
+    return Objects.requireNonNull(parts);
+  }
+
+  /// Called after each turn, on the loop's thread.
   ///
-  /// @param delayed called once the read is confirmed, if its answer takes time; must not block
-  void read(
-      byte[] command,
-      Consistency consistency,
-      Duration timeout,
-      Runnable delayed,
-      Consumer<? super Answer> done);
+  /// @param catchesUp whether the node may send itself the read of [CatchUp]
+  public void turned(NodeStatus now, boolean catchesUp) {
+    if (catchesUp) {
+      catchUp.turned(now.term(), now.leader());
+    }
+    status = now;
+    conditions.forEach(Runnable::run);
+  }
 
-  /// Transfers the leadership, if this node leads; `done` as in [#submit], and [Answer.Done#reply]
-  /// names the target.
+  /// Refuses further requests, and returns whether this was the first reason to do so.
+  public boolean halt(String reason) {
+    return halted.compareAndSet(null, reason);
+  }
+
+  /// Calls `done` exactly once, on a thread of the node or on this one. It must not block.
   ///
-  /// @param target the new leader, or null for the voter with the most complete log
-  void transfer(@Nullable NodeId target, Duration timeout, Consumer<? super Answer> done);
+  /// @param timeout after this time, a query is unavailable, and any other outcome is unknown
+  public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
+    Parts started = parts;
+    if (started == null) {
+      done.accept(new Answer.Unavailable("the node is starting"));
+      return;
+    }
+    Answer refusal = refusal(request, started);
+    Consumer<? super Answer> counted = done;
+    if (request instanceof NodeRequest.Submit) {
+      counters.proposals.increment();
+      counted = (Answer answer) -> done.accept(counters.proposalEnded(answer));
+    }
+    if (refusal != null) {
+      done.accept(refusal);
+      return;
+    }
+    if (request instanceof NodeRequest.Read || request instanceof NodeRequest.StateOf) {
+      counters.reads.increment();
+    }
+    long ticks = Math.max(1, timeout.toNanos() / started.tick.toNanos());
+    Input.Request input = pending.open(request, ticks, counted);
+    if (halted.get() != null) {
+      pending.settle(input.ticket(), new Answer.Unavailable("the node has stopped"));
+    } else if (!offer(input)) {
+      pending.settle(
+          input.ticket(), new Answer.Unavailable("the node has too many unfinished requests"));
+    }
+  }
 
-  /// Changes the members, if this node leads; `done` as in [#submit], once the change is committed.
+  public CompletableFuture<Answer> request(NodeRequest request, Duration timeout) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    request(request, timeout, answer::complete);
+    return answer;
+  }
+
+  private @Nullable Answer refusal(NodeRequest request, Parts started) {
+    if (request instanceof NodeRequest.Read(_, Consistency wanted, _)
+        && wanted == Consistency.LEASE
+        && !started.hasLeases) {
+      return new Answer.Denied(
+          "this cluster runs with --paper, so it has no lease reads: its nodes vote at any time,"
+              + " and a new leader could be elected during a lease",
+          "use a linearizable read");
+    }
+    if (!(request instanceof NodeRequest.Submit(SessionCommand command))) {
+      return null;
+    }
+    NodeStatus now = status;
+    long behind = now.commitIndex() - now.appliedIndex();
+    if (behind > UNAPPLIED_MAX) {
+      return new Answer.Unavailable("the state machine is " + behind + " entries behind the log");
+    }
+    if (command.id().session() == ReplyMark.SESSION) {
+      return new Answer.Denied("this session is reserved for nodes", "draw another one at random");
+    }
+    byte[] bytes = command.machineCommand();
+    String reason =
+        bytes != null && started.machine instanceof StoreMachine keys
+            ? keys.reasonToRefuse(bytes)
+            : null;
+    return reason == null
+        ? null
+        : new Answer.Denied(reason, "send it as a read, which needs no entry in the log");
+  }
+
+  /// Calls `done` on the loop's thread, once all entries that are committed now are applied.
+  public void confirm(Duration timeout, Runnable done, Consumer<? super Answer> failed) {
+    request(
+        new NodeRequest.Confirm(),
+        timeout,
+        outcome -> {
+          if (outcome instanceof Answer.Done) {
+            done.run();
+          } else {
+            failed.accept(outcome);
+          }
+        });
+  }
+
+  /// Requests the state, after a [confirmation][#confirm] and on its thread. The state is
+  /// immutable, so it may be written slowly.
   ///
-  /// @param before the members that the caller expects before the change
-  void change(
-      Configuration before,
-      MembershipChange change,
-      Duration timeout,
-      Consumer<? super Answer> done);
+  /// @param taker gets null if the state machine cannot give its state now
+  public void state(Consumer<@Nullable AppliedState> taker) {
+    parts().loop.applier().state(taker);
+  }
 
-  /// Returns the state once it contains everything that was committed before this call, as for a
-  /// read (thesis §6.4). The state is immutable, so it may be written slowly.
-  ///
-  /// @param done called with the state, on a thread of the node; must not block
-  /// @param failed called instead if there is no state
-  void state(
-      Duration timeout, Consumer<? super AppliedState> done, Consumer<? super Answer> failed);
+  /// Takes a message from a peer, and returns whether the inbox had room for it.
+  public boolean offer(Input input) {
+    Parts started = parts;
+    boolean isFull = started != null && !started.offer.test(input);
+    if (isFull) {
+      counters.inboxFull.increment();
+    }
+    return started != null && !isFull;
+  }
 
-  /// Looks up the result of a request, linearizably; `done` as in [#submit], with an
-  /// [Answer.Known].
-  ///
-  /// @param since `since` of the request, or 0 if unknown
-  void ask(RequestId id, long since, Duration timeout, Consumer<? super Answer> done);
+  public NodeStatus status() {
+    return status;
+  }
 
-  /// Takes a message from a peer. A full inbox drops it.
-  void receive(Input.Received message);
-
-  NodeStatus status();
+  /// Completes with the first status that fulfils a condition. Completing it ends the wait.
+  public CompletableFuture<NodeStatus> when(Predicate<NodeStatus> condition) {
+    CompletableFuture<NodeStatus> met = new CompletableFuture<>();
+    Runnable check = () -> Optional.of(status()).filter(condition).ifPresent(met::complete);
+    conditions.add(check);
+    var _ = met.whenComplete((_, _) -> conditions.remove(check));
+    check.run();
+    return met;
+  }
 
   /// The clock by which this node counts time.
-  NodeClock clock();
+  public NodeClock clock() {
+    return clock;
+  }
 
   /// The reason why the node has stopped, or null while it runs.
-  @Nullable String halted();
+  public @Nullable String halted() {
+    return halted.get();
+  }
 
-  NodeCounters counters();
+  public NodeCounters counters() {
+    return counters;
+  }
 
   /// Committed entries from `from` on: at least one if there is one, and about a megabyte at most.
   /// Empty if the log begins later: see [NodeStatus#firstIndex()].
   ///
   /// @throws DamagedEntryException if the first of them is damaged on disk
-  List<Entry> committed(long from);
+  public List<Entry> committed(long from) {
+    NodeStatus now = status;
+    Parts started = parts;
+    if (started == null || from > now.commitIndex() || from < now.firstIndex()) {
+      return List.of();
+    }
+    try {
+      return started.log.read(from, now.commitIndex(), COMMITTED_BYTES_MAX);
+    } catch (IndexOutOfBoundsException e) {
+      return List.of(); // A snapshot has just replaced them.
+    } catch (DamagedEntryException e) {
+      started.put.accept(new Input.Unreadable(e.entry(), false)); // The core gets it from a peer.
+      throw e;
+    } catch (StorageException e) {
+      if (halted.get() == null) {
+        throw e;
+      }
+      return List.of(); // The node has stopped, and has closed its log.
+    }
+  }
 
-  /// Whether a committed command was applied. False if its session had expired, or its request was
-  /// a repetition, cancelled, out of order or skipped. Null if this node does not know: the command
-  /// is not applied yet, is part of the snapshot from which the state was loaded, or is so old that
-  /// the node has forgotten it.
-  @Nullable Boolean applied(long index);
+  /// Whether a command of [#committed] was applied. False if its session had expired, or its
+  /// request was a repetition, cancelled, out of order or skipped. Null if the command is not
+  /// applied yet, is part of the snapshot from which the state was loaded, or is very old.
+  public @Nullable Boolean applied(long index) {
+    return index <= status.appliedIndex() ? parts().loop.applier().commands().applied(index) : null;
+  }
 
   /// The access tokens and users of the cluster, as far as this node knows them. To know whether a
   /// token is missing, call [#hasCaughtUp] first.
-  AccessTable access();
+  public AccessTable access() {
+    Parts started = parts;
+    if (started == null) {
+      return copy;
+    }
+    return hasCaughtUpOnce() ? started.sessions.access() : started.sessions.access().orNewer(copy);
+  }
 
   /// Whether this node has applied everything that was committed before it began to lead, or to
   /// follow its leader. False after a start until then, and while it knows no leader.
-  boolean hasCaughtUp();
+  public boolean hasCaughtUp() {
+    return catchUp.isOver();
+  }
 
   /// Whether this node has caught up at some time since its start. Until then, its state may be
   /// older than one that it has shown before the start.
-  boolean hasCaughtUpOnce();
-
-  /// Stops the node and closes the log. Commands in progress end as indeterminate.
-  @Override
-  void close();
+  public boolean hasCaughtUpOnce() {
+    return catchUp.wasOver();
+  }
 }

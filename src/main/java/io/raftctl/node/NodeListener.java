@@ -31,10 +31,6 @@ public interface NodeListener {
   /// change.
   void membersChanged(Configuration members);
 
-  /// The node's role, its members or its committed members have changed. Its status is already up
-  /// to date.
-  void rolesChanged();
-
   /// The node stopped because its disk failed or an invariant was violated. The process should
   /// exit.
   ///

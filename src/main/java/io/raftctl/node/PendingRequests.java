@@ -1,16 +1,12 @@
 package io.raftctl.node;
 
-import io.raftctl.api.RequestId;
+import io.raftctl.node.NodeRequest.Query;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
-import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.Configuration;
-import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.session.SessionCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,17 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of clients that this node has not answered yet.
 ///
-/// Any thread may call [#query], [#settle], and the methods that open a request. Only the loop's
-/// thread calls the others, except [#close], which is called after that thread has ended. Every
-/// request gets exactly one outcome. Time is counted in the loop's ticks.
+/// Any thread may call [#open], [#query] and [#settle]. Only the loop's thread calls the others,
+/// except [#close], which is called after that thread has ended. Every request gets exactly one
+/// outcome. Time is counted in the loop's ticks.
 public final class PendingRequests implements WaitingClients {
   /// The most requests that are checked in one tick, or answered at once after a leader lost its
   /// quorum. The limit leaves the loop time for its other work, however many requests wait.
   static final int PER_TICK = 4096;
 
-  /// @param delayed called if a read is confirmed and its answer takes time
-  private record Request(
-      Consumer<? super Answer> done, @Nullable Query query, Runnable delayed, long lastTick) {}
+  private record Request(Consumer<? super Answer> done, @Nullable Query query, long lastTick) {}
 
   /// A proposal of this node and its entry. `older` is a proposal at the same index from an earlier
   /// term of this node.
@@ -75,70 +69,21 @@ public final class PendingRequests implements WaitingClients {
     unanswered = entry;
   }
 
-  /// Registers a command.
+  /// Registers a request.
   ///
-  /// @param ticks the timeout
+  /// @param ticks its time limit
   /// @return the input for the loop
-  public Input.Propose propose(SessionCommand command, long ticks, Consumer<? super Answer> done) {
-    return new Input.Propose(open(null, ticks, done), CommandEnvelope.encode(command));
-  }
-
-  /// Registers a read. The parameters are those of [#propose].
-  public Input.Read read(
-      byte[] query, Consistency consistency, long ticks, Consumer<? super Answer> done) {
-    return read(query, consistency, ticks, PendingRequests::doNothing, done);
-  }
-
-  /// Registers a read. The parameters are those of [#propose].
-  ///
-  /// @param delayed called if the read is confirmed and its answer takes time; must not block
-  Input.Read read(
-      byte[] query,
-      Consistency consistency,
-      long ticks,
-      Runnable delayed,
-      Consumer<? super Answer> done) {
-    long ticket = open(new Request(done, new Query.Command(query), delayed, tick + ticks));
-    return new Input.Read(ticket, consistency);
-  }
-
-  /// Registers a transfer of leadership. The parameters are those of [#propose].
-  public Input.Transfer transfer(
-      @Nullable NodeId target, long ticks, Consumer<? super Answer> done) {
-    return new Input.Transfer(open(null, ticks, done), target);
-  }
-
-  /// Registers a query for the state of a request, which is answered by an [Answer.Known]. It fails
-  /// like a read.
-  ///
-  /// @param since `since` of the request, or 0 if unknown
-  public Input.Read ask(RequestId id, long since, long ticks, Consumer<? super Answer> done) {
-    return new Input.Read(
-        open(new Query.StateOf(id, since), ticks, done), Consistency.LINEARIZABLE);
-  }
-
-  /// Registers a request that is answered once everything committed so far is applied, on the
-  /// loop's thread by an [Answer.Done]. It fails like a read.
-  public Input.Read confirm(long ticks, Consumer<? super Answer> done) {
-    return new Input.Read(open(new Query.Confirmation(), ticks, done), Consistency.LINEARIZABLE);
-  }
-
-  /// Registers a change of members. The parameters are those of [#propose].
-  public Input.ChangeMembers change(
-      Configuration before, MembershipChange change, long ticks, Consumer<? super Answer> done) {
-    return new Input.ChangeMembers(open(null, ticks, done), before, change);
-  }
-
-  private long open(@Nullable Query query, long ticks, Consumer<? super Answer> done) {
-    return open(new Request(done, query, PendingRequests::doNothing, tick + ticks));
-  }
-
-  private static void doNothing() {}
-
-  private long open(Request request) {
+  public Input.Request open(NodeRequest request, long ticks, Consumer<? super Answer> done) {
     long ticket = lastTicket.incrementAndGet();
-    requests.put(ticket, request);
-    return ticket;
+    requests.put(ticket, new Request(done, request instanceof Query it ? it : null, tick + ticks));
+    return switch (request) {
+      case NodeRequest.Submit it -> new Input.Propose(ticket, CommandEnvelope.encode(it.command()));
+      case NodeRequest.Transfer it -> new Input.Transfer(ticket, it.target());
+      case NodeRequest.ChangeMembers it ->
+          new Input.ChangeMembers(ticket, it.before(), it.change());
+      case NodeRequest.Read it -> new Input.Read(ticket, it.consistency());
+      case Query _ -> new Input.Read(ticket, Consistency.LINEARIZABLE);
+    };
   }
 
   /// The number of requests without an outcome.
@@ -242,9 +187,8 @@ public final class PendingRequests implements WaitingClients {
   /// first [#PER_TICK] reads that have no outcome yet, because their answers take time.
   void passedToApplier(List<Effects.ReadIndex> reads) {
     for (Effects.ReadIndex read : reads.subList(0, Math.min(reads.size(), PER_TICK))) {
-      Request request = requests.get(read.ticket());
-      if (request != null) {
-        request.delayed.run();
+      if (query(read.ticket()) instanceof NodeRequest.Read slow) {
+        slow.delayed().run();
       }
     }
   }
@@ -325,8 +269,7 @@ public final class PendingRequests implements WaitingClients {
   private void end(List<Long> tickets, String ofReads, String ofOthers) {
     tickets.sort(null);
     for (long ticket : tickets) {
-      Request request = requests.get(ticket);
-      boolean read = request != null && request.query != null;
+      boolean read = query(ticket) != null;
       settle(ticket, read ? new Answer.Unavailable(ofReads) : new Answer.Indeterminate(ofOthers));
     }
   }

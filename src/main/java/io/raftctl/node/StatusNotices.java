@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.api.NodeLog;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.repair.Damage;
 import io.raftctl.raft.role.NodeRole;
@@ -10,25 +11,31 @@ import org.jspecify.annotations.Nullable;
 /// Reports changes between two statuses to a node's listener.
 final class StatusNotices {
   private final NodeListener listener;
+  private final NodeLog log;
   private final NodeCounters counters;
 
   StatusNotices(NodeListener listener, NodeCounters counters) {
     this.listener = listener;
+    this.log = listener.log();
     this.counters = counters;
+  }
+
+  /// Reports the damage that a node has found on its disk.
+  void noticeStart(NodeStatus first) {
+    noticeDamage(first.id(), Damage.NONE, first.damage());
+    if (first.awaitedTerms() != null) {
+      noticeAwaitedTerms(first.awaitedTerms());
+    }
   }
 
   void notice(NodeStatus before, NodeStatus now) {
     if (!before.members().equals(now.members())) {
       listener.membersChanged(now.members());
     }
-    if (!before.role().equals(now.role())
-        || !before.members().equals(now.members())
-        || !before.committedMembers().equals(now.committedMembers())) {
-      listener.rolesChanged();
-    }
+
     noticeDamage(now.id(), before.damage(), now.damage());
     if (before.damage().front() && !now.damage().front()) {
-      listener.log().accept("received a snapshot from a peer in place of the lost one");
+      log.accept("received a snapshot from a peer in place of the lost one");
     }
     if (before.diskFull() != now.diskFull()) {
       noticeRoom(
@@ -62,39 +69,35 @@ final class StatusNotices {
       return;
     }
     NodeId leader = now.leader();
-    listener
-        .log()
-        .accept(
-            "term "
-                + now.term()
-                + ": "
-                + now.role()
-                + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
+    log.accept(
+        "term "
+            + now.term()
+            + ": "
+            + now.role()
+            + (leader == null || leader.equals(now.id()) ? "" : " of " + leader));
   }
 
   private void noticeRoom(boolean isFull, String full, String free) {
     if (isFull) {
-      listener.log().warn(full);
+      log.warn(full);
     } else {
-      listener.log().accept(free);
+      log.accept(free);
     }
   }
 
   void noticeDamage(NodeId id, Damage before, Damage now) {
     if (now.repaired() > before.repaired()) {
-      listener
-          .log()
-          .accept(
-              "repaired entries: %d, with data from %s; still damaged: %d"
-                  .formatted(
-                      now.repaired() - before.repaired(),
-                      id.equals(now.repairedFrom()) ? "memory" : "node " + now.repairedFrom(),
-                      now.entries()));
+      log.accept(
+          "repaired entries: %d, with data from %s; still damaged: %d"
+              .formatted(
+                  now.repaired() - before.repaired(),
+                  id.equals(now.repairedFrom()) ? "memory" : "node " + now.repairedFrom(),
+                  now.entries()));
     }
     boolean same =
         Objects.equals(before.first(), now.first()) && before.prospect() == now.prospect();
     if (now.any() && !same) {
-      listener.log().warn(now.text());
+      log.warn(now.text());
     }
   }
 
@@ -102,21 +105,17 @@ final class StatusNotices {
   ///   as the only member, which takes part again at once
   void noticeAwaitedTerms(@Nullable SortedSet<NodeId> awaited) {
     if (awaited == null) {
-      listener
-          .log()
-          .accept(
-              "all members have reported their terms: this node takes part in votes and commits"
-                  + " again");
+      log.accept(
+          "all members have reported their terms: this node takes part in votes and commits"
+              + " again");
     } else if (awaited.isEmpty()) {
-      listener.log().warn("its term and vote are lost: it takes no part in votes and commits yet");
+      log.warn("its term and vote are lost: it takes no part in votes and commits yet");
     } else {
-      listener
-          .log()
-          .warn(
-              "its term and vote are lost: it takes no part in votes and commits until nodes "
-                  + awaited
-                  + " have reported their terms; start them, or remove those that are gone for"
-                  + " good");
+      log.warn(
+          "its term and vote are lost: it takes no part in votes and commits until nodes "
+              + awaited
+              + " have reported their terms; start them, or remove those that are gone for"
+              + " good");
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.node;
 
+import io.raftctl.node.NodeRequest.Query;
 import io.raftctl.raft.Entry;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /// An event for the core. The core's state changes only when it handles inputs.
 public sealed interface Input {
+  /// The request of a client, whose outcome has the same ticket.
+  sealed interface Request extends Input {
+    long ticket();
+  }
+
   /// One unit of the core's time has passed.
   record Tick() implements Input {}
 
@@ -36,7 +41,7 @@ public sealed interface Input {
   ///
   /// @param ticket names the proposal in [Effects#accepted()] and [Effects#refused()]
   /// @param data the entry's data; not changed afterwards
-  record Propose(long ticket, byte[] data) implements Input {}
+  record Propose(long ticket, byte[] data) implements Request {}
 
   /// How current the answer to a read must be.
   enum Consistency {
@@ -54,13 +59,13 @@ public sealed interface Input {
   /// A client wants to read, without a write to the log (thesis §6.4).
   ///
   /// @param ticket names the read in [Effects#readable()] and [Effects#refused()]
-  record Read(long ticket, Consistency consistency) implements Input {}
+  record Read(long ticket, Consistency consistency) implements Request {}
 
   /// A request to transfer the leadership (thesis §3.10).
   ///
   /// @param ticket identifies the request in [Effects#transferred()] and [Effects#refused()]
   /// @param target the new leader, or null for the most up-to-date peer
-  record Transfer(long ticket, @Nullable NodeId target) implements Input {}
+  record Transfer(long ticket, @Nullable NodeId target) implements Request {}
 
   /// A request to change the members (§6).
   ///
@@ -68,7 +73,7 @@ public sealed interface Input {
   /// @param before the current members as far as the caller knows. If they differ, the request is
   ///   refused
   record ChangeMembers(long ticket, Configuration before, MembershipChange change)
-      implements Input {}
+      implements Request {}
 
   /// All writes up to and including this turn are synced.
   ///

@@ -30,6 +30,11 @@ public enum ClientRole {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /// Whether requests that need this role are acts of an operator.
+  public boolean isAct() {
+    return this == OPERATE || this == BREAK;
+  }
+
   /// @param list such as `read,operate`
   /// @throws IllegalArgumentException if the list is empty or contains an unknown role
   public static Set<ClientRole> listed(String list) {

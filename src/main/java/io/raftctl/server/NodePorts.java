@@ -61,8 +61,7 @@ final class NodePorts {
                 needsCredentials,
                 !settings.etcd().isOfEtcdCommand(),
                 settings.etcd().certificatesNameUsers(),
-                this::isOfNode),
-            log);
+                this::isOfNode));
   }
 
   private boolean isOfNode(CertifiedName certificate) {
@@ -161,8 +160,7 @@ final class NodePorts {
   private AccessControl access(boolean isRequired) {
     return new AccessControl(
         routes.services().identities(),
-        AccessControl.Port.forClients(isRequired, settings.etcd().certificatesNameUsers()),
-        log);
+        AccessControl.Port.forClients(isRequired, settings.etcd().certificatesNameUsers()));
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain

@@ -6,7 +6,9 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.events.NodeFeed;
+import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.members.Configuration;
@@ -23,10 +25,8 @@ import io.raftctl.server.members.Registration;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.routes.Pages;
-import io.raftctl.service.NodeGate;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
-import io.raftctl.service.admin.MembersWatch;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.fault.MachineFaults;
@@ -67,9 +67,8 @@ public final class NodeServer implements AutoCloseable {
   private final NodeLog log;
   private final IoThread io;
   private final KnownMembers knownMembers;
-  private final NodeGate gate;
+  private final Node node;
   private final AccessCopy accessCopy;
-  private final MembersWatch watch = new MembersWatch();
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
   private final CompletableFuture<String> expelled = new CompletableFuture<>();
@@ -78,8 +77,7 @@ public final class NodeServer implements AutoCloseable {
   /// The actions that release resources; the last resource is released first.
   private final Deque<Runnable> taken = new ArrayDeque<>();
 
-  /// The state machine is either this program or `store`. Both are null if the caller of `start`
-  /// gave a [NodeStarter].
+  /// The state machine is either this program or `store`. Both may be null in tests.
   private final @Nullable ExecMachine program;
 
   private final @Nullable KeyValueStore store;
@@ -91,7 +89,7 @@ public final class NodeServer implements AutoCloseable {
   private Address http;
   private volatile MemberAttributes attributes = MemberAttributes.NONE;
 
-  /// Creates the node on its data directory.
+  /// Opens the data directory, and runs the node.
   @FunctionalInterface
   public interface NodeStarter {
     /// Starts the node, with `transport` for its messages and `listener` for its events.
@@ -99,13 +97,12 @@ public final class NodeServer implements AutoCloseable {
     /// @param taken receives an action that releases a resource, as soon as the resource is taken;
     ///   the last one runs first
     /// @throws StartException if the data directory cannot be used
-    Node start(
-        NodeSettings settings, Transport transport, NodeListener listener, Consumer<Runnable> taken)
+    void start(Transport transport, NodeListener listener, Consumer<Runnable> taken)
         throws StartException;
   }
 
   private NodeServer(
-      NodeSettings settings, @Nullable StateMachine machine, Pages pages, NodeLog log) {
+      NodeSettings settings, Node node, @Nullable StateMachine machine, Pages pages, NodeLog log) {
     this.settings = settings;
     this.program = machine instanceof ExecMachine ours ? ours : null;
     this.store = machine instanceof KeyValueStore ours ? ours : null;
@@ -114,9 +111,9 @@ public final class NodeServer implements AutoCloseable {
     this.listening = settings.listen();
     this.http = settings.http();
     this.io = new IoThread("io-" + settings.id());
-    this.gate = new NodeGate(settings.id(), new AccessFile(settings.data()).read());
-    this.accessCopy = new AccessCopy(new AccessFile(settings.data()), gate, log::warn);
-    this.knownMembers = new KnownMembers(settings, gate);
+    this.node = node;
+    this.accessCopy = new AccessCopy(new AccessFile(settings.data()), node, log::warn);
+    this.knownMembers = new KnownMembers(settings, node);
     taken.push(io::close);
   }
 
@@ -133,27 +130,18 @@ public final class NodeServer implements AutoCloseable {
             ? new KeyValueStore(settings.etcd().quotaBytes())
             : new ExecMachine(exec, log::warn);
     MachineFaults faults = settings.faults() ? new MachineFaults() : null;
-    return serve(
-        settings,
-        machine,
-        faults,
-        (wanted, transport, listener, taken) ->
-            StoredNode.start(wanted, faults, machine, transport, listener, taken),
-        pages,
-        log);
+    NodeClock clock = faults == null ? NodeClock.SYSTEM : faults.clock();
+    Node node = new Node(settings.id(), clock, new AccessFile(settings.data()).read());
+    NodeStarter starter =
+        (transport, listener, taken) ->
+            StoredNode.start(node, settings, faults, machine, transport, listener, taken);
+    return serve(settings, node, machine, faults, starter, pages, log);
   }
 
-  /// Serves the node that `starter` creates.
-  ///
-  /// @param log takes lines for the operator, on any thread
-  /// @throws StartException if the node cannot start; all resources are released then
-  public static NodeServer start(
-      NodeSettings settings, NodeStarter starter, Pages pages, NodeLog log) throws StartException {
-    return serve(settings, null, null, starter, pages, log);
-  }
-
-  private static NodeServer serve(
+  /// Serves a node that `starter` runs. Tests give nodes without a disk.
+  static NodeServer serve(
       NodeSettings settings,
+      Node node,
       @Nullable StateMachine machine,
       @Nullable MachineFaults faults,
       NodeStarter starter,
@@ -163,7 +151,7 @@ public final class NodeServer implements AutoCloseable {
     settings.check();
     new ReadyFile(settings.readyFile()).check();
     LibraryLogging.redirect(log::warn);
-    NodeServer server = new NodeServer(settings, machine, pages, log);
+    NodeServer server = new NodeServer(settings, node, machine, pages, log);
     try {
       server.open(starter, faults);
       return server;
@@ -192,22 +180,21 @@ public final class NodeServer implements AutoCloseable {
             settings.cluster(),
             settings.id(),
             knownMembers.members(),
-            gate,
+            node,
             control,
             traffic,
-            watch,
             program,
             store,
             () -> attributes,
             ClientCredentials.of(settings.outgoing())
-                .withToken(() -> gate.access().users().nodeToken()));
+                .withToken(() -> node.access().users().nodeToken()));
 
     PeerAdmin admin = new PeerAdmin(served, io);
     taken.push(admin::close);
     EventClock clock = new EventClock();
     BooleanSupplier programFails = program == null ? () -> false : program.health()::fails;
     NodeFeed feed = new NodeFeed(settings.id(), faults, clock, programFails);
-    LocalEvents events = new LocalEvents(settings.id(), feed, gate, control::dropsPackets, clock);
+    LocalEvents events = new LocalEvents(settings.id(), feed, node, control::dropsPackets, clock);
     LivePage page =
         new LivePage(
             pages.live(),
@@ -232,7 +219,7 @@ public final class NodeServer implements AutoCloseable {
     knownMembers.connect(transport);
     Transport reporting = new ReportingTransport(transport, feed);
     taken.push(accessCopy::close);
-    gate.open(starter.start(settings, reporting, listener(transport, feed), taken::push));
+    starter.start(reporting, listener(transport, feed), taken::push);
     noticeLeader();
     if (packets != null) {
       releasePackets(packets);
@@ -338,7 +325,7 @@ public final class NodeServer implements AutoCloseable {
     if (received.message() instanceof Message.TermReply reply) {
       knownMembers.addressesReported(reply.addresses());
     }
-    gate.receive(received);
+    var _ = node.offer(received);
   }
 
   private NodeListener listener(GrpcTransport transport, NodeFeed feed) {
@@ -374,11 +361,6 @@ public final class NodeServer implements AutoCloseable {
       @Override
       public void membersChanged(Configuration members) {
         knownMembers.follow(members);
-      }
-
-      @Override
-      public void rolesChanged() {
-        watch.changed();
       }
 
       @Override
@@ -428,7 +410,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   private void noticeLeader() {
-    if (!led.isDone() && gate.hasCaughtUpOnce() && gate.status().leader() != null) {
+    if (!led.isDone() && node.hasCaughtUpOnce() && node.status().leader() != null) {
       led.complete(null);
     }
   }
@@ -459,12 +441,11 @@ public final class NodeServer implements AutoCloseable {
   /// an election. The leader stops even if no node takes over in time, or if its disk fails
   /// meanwhile. A node that has halted answers no more requests until it is closed.
   private void handOver() {
-    if (!gate.status().leads() || !hasPeers()) {
+    if (!node.status().leads() || !hasPeers()) {
       return;
     }
-    CompletableFuture<Answer> over = new CompletableFuture<>();
-    gate.transfer(
-        null, HAND_OVER_MAX.plus(settings.messageDelay().multipliedBy(4)), over::complete);
+    Duration limit = HAND_OVER_MAX.plus(settings.messageDelay().multipliedBy(4));
+    CompletableFuture<Answer> over = node.request(new NodeRequest.Transfer(null), limit);
     CompletableFuture.anyOf(over, halted).join();
     if (over.getNow(null) instanceof Answer.Done done) {
       log.accept("handed over to " + done.reply().text());

@@ -90,9 +90,10 @@ public final class NodeServices implements AutoCloseable {
     LongSupplier random = () -> ThreadLocalRandom.current().nextLong();
     this.attributes = new KnownAttributes(served, peers, scheme);
     this.channels = new PeerChannels(io, served.credentials().identity());
-    this.commands = new CommandService(node, served.members(), admission, served.program(), random);
+    this.commands = new CommandService(node, admission, served.program(), random);
     this.admin = new AdminService(served, peers);
-    this.members = new MemberService(served, peers, introduced);
+    this.members =
+        new MemberService(served.cluster(), node, served.members(), peers, introduced, background);
     this.tokens = new TokenService(served, commands, admin);
     tokens.start(background, System::currentTimeMillis);
     this.identities = new Identities(node, settings.loginLifetime(), System::currentTimeMillis);
@@ -104,21 +105,22 @@ public final class NodeServices implements AutoCloseable {
       this.store = null;
       return;
     }
-    LeaderForwarder leader = new LeaderForwarder(node, served.members(), admission, background);
+    LeaderForwarder leader = new LeaderForwarder(node, served.members(), background);
     EtcdLink link = new EtcdLink(served, channels, io);
     EtcdIds ids = new EtcdIds(served);
-    this.store = new StoreService(node, keys, admission, commands, leader, link, background);
+    this.store = new StoreService(keys, commands, leader, link, background);
     store.start(settings.retention(), settings.progressInterval());
     store.startUpkeep(
         new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()),
         log::warn);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
-    UserService users = new UserService(commands, admin, leader, identities.logins(), log);
-    users.start(background);
+    UserService users =
+        new UserService(commands, admin::spread, leader, identities.logins(), background, log);
+    users.start();
     etcdMethods.addAll(new AuthMethods(users, store, link, ids).all());
     etcdMethods.addAll(new LeaseMethods(store, ids).all());
     etcdMethods.add(new WatchMethod(store.watches(), ids).method());
-    etcdMethods.addAll(new ElectionMethods(store, admission, ids).all());
+    etcdMethods.addAll(new ElectionMethods(store, node, ids).all());
     etcdMethods.addAll(
         new ClusterMethods(
                 served, members, leader, link, attributes, ids, scheme, settings.learnersMax())

@@ -4,7 +4,6 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.RunningNode;
 import io.raftctl.node.snapshot.NodeStorage;
-import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.raft.members.RestoreEntry;
@@ -42,7 +41,8 @@ final class StoredNode {
   /// See [NodeServer.NodeStarter].
   ///
   /// @param faults the faults of the disk and the clock, if the node was started with `--faults`
-  static Node start(
+  static void start(
+      Node node,
       NodeSettings settings,
       @Nullable MachineFaults faults,
       StateMachine machine,
@@ -65,18 +65,17 @@ final class StoredNode {
           DataDirectory.open(
               disk, settings.cluster(), settings.id(), NodeIncarnation.draw(random), options);
       SnapshotStore snapshots = SnapshotStore.open(disk, settings.cluster());
-      Node node =
+      RunningNode running =
           RunningNode.start(
+              node,
               raft(settings, DataDirectory.identity(disk)),
               new NodeStorage(store, snapshots, settings.snapshotBytes()),
               transport,
               machine,
               settings.tick(),
-              faults == null ? NodeClock.SYSTEM : faults.clock(),
               random,
               listener);
-      taken.accept(node::close);
-      return node;
+      taken.accept(running::close);
     } catch (IOException e) {
       throw StartException.local(String.valueOf(StorageException.failed(e).getMessage()), e);
     } catch (StorageException e) {

@@ -4,22 +4,17 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
-import io.raftctl.statemachine.access.UserTable;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which client may send which request, over HTTP and gRPC.
+/// Finds the client of a request and its [Permissions], over HTTP and gRPC.
 ///
 /// If a request has a token, only the token decides its permissions, even if the client also has a
 /// certificate. An unknown token from a cookie is ignored if its client has a certificate or needs
 /// none. With Auth on, a client without a token is the user that its certificate names, if the port
 /// allows that.
-///
-/// @param log receives a line for each act of an operator with an identity
-public record AccessControl(Identities identities, Port port, Consumer<String> log) {
-  private static final int DETAILS_CHARS_MAX = 1000;
+public record AccessControl(Identities identities, Port port) {
 
   /// The rules of a port.
   ///
@@ -69,7 +64,7 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
           use == Proof.Use.RENEWAL
               ? forRenewal(client, admitted)
               : permissions(client, use == Proof.Use.NEW ? null : admitted);
-      requireRole(now, needed);
+      now.require(needed);
       return now;
     };
   }
@@ -107,56 +102,6 @@ public record AccessControl(Identities identities, Port port, Consumer<String> l
           "this cluster answers only clients with a certificate or a token",
           "give --tls-cert and --tls-key, or --token-file");
     }
-  }
-
-  public static void requireRole(Permissions permissions, ClientRole needed) {
-    if (permissions.allow(needed)) {
-      return;
-    }
-    String role = permissions.isUser() && isAct(needed) ? UserTable.ROOT : needed.text();
-    String message =
-        "this needs the role '%s', which %s does not have".formatted(role, permissions.holder());
-    if (permissions.isUser()) {
-      String hint = "use a user with the role root; a certificate must allow the request too";
-      throw new RequestException(
-          Refusal.PERMISSION_DENIED.problem().explainedAs(ErrorCode.DENIED, message, hint));
-    }
-    throw new RequestException(
-        ErrorCode.DENIED, message, "use a certificate or a token with --role " + needed.text());
-  }
-
-  /// Whether requests that need this role are acts of an operator.
-  public static boolean isAct(ClientRole needed) {
-    return needed == ClientRole.OPERATE || needed == ClientRole.BREAK;
-  }
-
-  /// Logs an act of an operator.
-  ///
-  /// @param permissions the permissions of the client
-  /// @param request the route or the method
-  /// @param details the members, tokens or links that it concerns, in one line; may be empty
-  public void logAct(Credentials client, Permissions permissions, String request, String details) {
-    boolean isNamed =
-        !permissions.equals(Permissions.ALL)
-            && !permissions.equals(Permissions.NODE)
-            && client.onBehalfOf() == null;
-    if (isNamed && !isRequestOfNode(client, request)) {
-      String front =
-          details.length() <= DETAILS_CHARS_MAX
-              ? details
-              : details.substring(0, DETAILS_CHARS_MAX) + "...";
-      log.accept((permissions.holder() + " requests " + request + " " + front).strip());
-    }
-  }
-
-  /// Whether a node sent the request. Such requests are not logged: a joining node sends several a
-  /// second, and a node that passes on a request has already logged it.
-  private static boolean isRequestOfNode(Credentials client, String request) {
-    CertifiedName certificate = client.certificate();
-    return !client.hasAccessToken()
-        && certificate != null
-        && certificate.clients().isEmpty()
-        && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));
   }
 
   /// @param admitted the permissions at the arrival of a running request; null for a new one

@@ -11,6 +11,11 @@ public interface Background {
   /// Runs an action that may take long, after a delay.
   void after(Duration delay, Runnable action);
 
+  /// Runs an action that may take long, without a delay.
+  default void soon(Runnable action) {
+    after(Duration.ZERO, action);
+  }
+
   /// Runs an action that takes constant time and never waits, after a delay. It needs no thread of
   /// its own.
   default void brieflyAfter(Duration delay, Runnable action) {

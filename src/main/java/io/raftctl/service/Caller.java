@@ -1,8 +1,10 @@
 package io.raftctl.service;
 
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.service.budget.RequestMemory;
+import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -66,6 +68,44 @@ public record Caller(
   /// This caller as the client of a stream that renews leases.
   public Caller renewing() {
     return with(entrance, permissions, _ -> proof.permissions(Proof.Use.RENEWAL));
+  }
+
+  public void requireRead(KeyRange keys) {
+    if (!permissions.readable().covers(keys)) {
+      throw outsideOfKeys();
+    }
+  }
+
+  /// For a request whose answer may contain any key or command of the cluster.
+  public void requireAllKeys() {
+    if (permissions.isUser()) {
+      requireRead(KeyRange.ALL);
+    } else if (!permissions.readable().isAll()) {
+      throw new RequestException(
+          ErrorCode.DENIED, limit() + ", and this shows all keys", "use a token without --prefix");
+    }
+  }
+
+  RequestException outsideOfKeys() {
+    return permissions.isUser()
+        ? denied(
+            permissions.holder() + " lacks the permission for these keys",
+            "'etcdctl role grant-permission' gives it to a role of the user")
+        : denied(limit(), "'raftctl token create' makes tokens for other keys");
+  }
+
+  private String limit() {
+    return permissions.holder()
+        + " may only use keys that begin with '"
+        + permissions.prefix()
+        + "'";
+  }
+
+  /// Clients of etcd recognize the refusal by its text, so only raftctl's own get the reason.
+  RequestException denied(String message, String hint) {
+    return entrance == Entrance.RAFTCTL
+        ? new RequestException(ErrorCode.DENIED, message, hint)
+        : new RequestException(Refusal.PERMISSION_DENIED);
   }
 
   /// Runs the next step of a stream or a long request with the [#current] permissions. The step is

@@ -1,14 +1,13 @@
 package io.raftctl.service;
 
-import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
-import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.AccessChange;
@@ -17,10 +16,11 @@ import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.ReadableText;
+import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -31,17 +31,13 @@ import org.jspecify.annotations.Nullable;
 /// through [#propose]. Any thread may call.
 ///
 /// A method throws a [RequestException] if [Admission] refuses the command. Otherwise it calls
-/// `done` once, as [Node#submit] does.
-///
-/// @param members the known addresses
+/// `done` once, as [Node#request] does.
+
 /// @param program the program that is the state machine, or null for the built-in one
 /// @param random draws the ids that clients have not chosen
 public record CommandService(
-    Node node,
-    Map<NodeId, Address> members,
-    Admission admission,
-    @Nullable ExecMachine program,
-    LongSupplier random) {
+    Node node, Admission admission, @Nullable ExecMachine program, LongSupplier random) {
+
   /// An id for the request of a client that has given none.
   public RequestId newId() {
     return new RequestId(random.getAsLong(), 1);
@@ -58,45 +54,42 @@ public record CommandService(
   /// @param header null if the client cannot repeat the command. No session remembers it then
   public void submit(
       Caller caller, @Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
-    AccessControl.requireRole(caller.permissions(), ClientRole.WRITE);
-    check(caller, command);
-    admission.checkUser(caller);
+    caller.permissions().require(ClientRole.WRITE);
+    admission.admit(caller, command);
+    admission.admitAttempt(caller, null);
     propose(header, command, caller.timeout(), done);
   }
 
-  /// Checks a command without submitting it.
-  public void check(Caller caller, byte[] command) {
-    admission.checkCommand(caller, command);
-  }
-
-  /// Submits a write of the store that has passed [Admission#checkRequest].
+  /// Submits a write of the store that has passed [Admission#admit].
   ///
   /// @param command the encoded request
   public void submit(
       Caller caller, Request request, byte[] command, Duration timeout, Consumer<Answer> done) {
-    admission.checkUser(caller);
-    admission.checkAgainstKeys(caller, request);
+    admission.admitAttempt(caller, request);
     RequestId id = caller.writeId();
     propose(id == null ? null : firstTry(id), command, timeout, done);
   }
 
   /// Submits a change of the tokens or the users. The caller has checked the client's roles.
   public void submit(Caller caller, AccessChange change, Consumer<Answer> done) {
-    admission.checkUser(caller);
+    admission.admitAttempt(caller, null);
     RequestId id = Objects.requireNonNullElseGet(caller.writeId(), this::newId);
-    node.submit(new SessionCommand.ChangeAccess(firstTry(id), change), caller.timeout(), done);
+    SessionCommand command = new SessionCommand.ChangeAccess(firstTry(id), change);
+    node.request(new NodeRequest.Submit(command), caller.timeout(), done);
   }
 
   private void propose(
       @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
-    if (header == null || !(admission.lacksQuota(command) || admission.alarmRefuses(command))) {
+    KeyValueStore store = admission.store();
+    if (header == null
+        || store == null
+        || !(lacksQuota(store, command) || hasAlarm(store, command))) {
       proposeWithinQuota(header, command, timeout, done);
       return;
     }
     // An earlier attempt may have been applied while there was room.
-    node.ask(
-        header.id(),
-        header.since(),
+    node.request(
+        new NodeRequest.StateOf(header.id(), header.since()),
         timeout,
         earlier -> {
           if (earlier
@@ -112,20 +105,42 @@ public record CommandService(
 
   private void proposeWithinQuota(
       @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
-    if (admission.alarmRefuses(command)) {
+    KeyValueStore store = admission.store();
+    // At the quota itself, the node refuses the command and raises its alarm.
+    boolean exceeds =
+        store != null
+            && lacksQuota(store, command)
+            && store.exceedsQuota(command)
+            && store.quotaPermille() < 1000;
+    if (store != null && hasAlarm(store, command)) {
       done.accept(new Answer.Unavailable("an alarm is raised; run 'etcdctl alarm disarm'", true));
-    } else if (admission.exceedsQuota(command)) {
+    } else if (exceeds) {
       done.accept(new Answer.Unavailable("the quota has no room for the command", true));
-    } else if (header == null) {
-      node.submit(new SessionCommand.Plain(newId(), command), timeout, done);
     } else {
-      node.submit(new SessionCommand.Once(header, command), timeout, done);
+      SessionCommand proposed =
+          header == null
+              ? new SessionCommand.Plain(newId(), command)
+              : new SessionCommand.Once(header, command);
+      node.request(new NodeRequest.Submit(proposed), timeout, done);
     }
+  }
+
+  /// Only a leader decides about room, because the keys of other nodes may be out of date.
+  private boolean lacksQuota(KeyValueStore store, byte[] command) {
+    return !store.hasRoomFor(command) && node.status().leads();
+  }
+
+  private boolean hasAlarm(KeyValueStore store, byte[] command) {
+    KeySpace keys = store.keySpace();
+    return keys != null
+        && !keys.alarms().isEmpty()
+        && node.status().leads()
+        && !store.frees(command);
   }
 
   /// Answers a command that only reads, without the log.
   ///
-  /// @param delayed as in [Node#read]
+  /// @param delayed as in [NodeRequest.Read]
   public void read(
       Caller caller,
       byte[] command,
@@ -139,13 +154,11 @@ public record CommandService(
           "the state machine program does not support reads",
           "submit it as a command");
     }
-    check(caller, command);
+    admission.admit(caller, command);
     long changedAt = node.access().changedAt();
-    node.read(
-        command,
-        consistency,
+    node.request(
+        new NodeRequest.Read(command, consistency, delayed),
         caller.timeout(),
-        delayed,
         answer ->
             done.accept(
                 node.access().changedAt() == changedAt ? answer : ifAllowed(caller, answer)));
@@ -169,23 +182,22 @@ public record CommandService(
   /// @param cancels whether a request that has not run is cancelled, so that it never will
   public CompletableFuture<Answer.Known> outcome(
       Caller caller, RequestId id, long since, boolean cancels) {
-    CompletableFuture<Answer> outcome = new CompletableFuture<>();
-    if (cancels) {
-      node.submit(new SessionCommand.Cancel(id, since), caller.timeout(), outcome::complete);
-    } else {
-      node.ask(id, since, caller.timeout(), outcome::complete);
-    }
-    return outcome.thenApply(
-        answer -> {
-          if (!(answer instanceof Answer.Known known)) {
-            throw problem(answer).about(id);
-          }
-          return program == null && known.requestState() instanceof RequestState.Applied applied
-              ? new Answer.Known(
-                  known.asOf(),
-                  new RequestState.Applied(applied.at(), ReadableText.reply(applied.reply())))
-              : known;
-        });
+    NodeRequest request =
+        cancels
+            ? new NodeRequest.Submit(new SessionCommand.Cancel(id, since))
+            : new NodeRequest.StateOf(id, since);
+    return node.request(request, caller.timeout())
+        .thenApply(
+            answer -> {
+              if (!(answer instanceof Answer.Known known)) {
+                throw problem(answer).about(id);
+              }
+              return program == null && known.requestState() instanceof RequestState.Applied applied
+                  ? new Answer.Known(
+                      known.asOf(),
+                      new RequestState.Applied(applied.at(), ReadableText.reply(applied.reply())))
+                  : known;
+            });
   }
 
   /// The state with everything that is committed now, for a snapshot.
@@ -199,10 +211,16 @@ public record CommandService(
               + " data directory of a stopped node, from which 'raftctl recover' makes a new"
               + " cluster");
     }
-    CompletableFuture<AppliedState> state = new CompletableFuture<>();
-    node.state(
-        caller.timeout(), state::complete, failed -> state.completeExceptionally(problem(failed)));
-    return state;
+    CompletableFuture<@Nullable AppliedState> state = new CompletableFuture<>();
+    Consumer<Answer> failed = answer -> state.completeExceptionally(problem(answer));
+    node.confirm(caller.timeout(), () -> node.state(state::complete), failed);
+    return state.thenApply(
+        now -> {
+          if (now == null) {
+            throw problem(new Answer.Unavailable("the state machine cannot write a snapshot now"));
+          }
+          return now;
+        });
   }
 
   private void requireStartedProgram() {
@@ -214,6 +232,6 @@ public record CommandService(
 
   /// The problem of a command or a read that was not done.
   public RequestException problem(Answer outcome) {
-    return RequestException.of(outcome, members);
+    return RequestException.of(outcome, admission.members());
   }
 }

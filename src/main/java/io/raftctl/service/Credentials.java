@@ -52,7 +52,7 @@ public record Credentials(
     return address == null ? "an unknown address" : address.getHostAddress();
   }
 
-  boolean hasAccessToken() {
+  public boolean hasAccessToken() {
     return token != null && !token.startsWith(UserTable.LOGIN);
   }
 

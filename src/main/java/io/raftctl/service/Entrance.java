@@ -1,5 +1,7 @@
 package io.raftctl.service;
 
+import io.raftctl.api.Refusal;
+import io.raftctl.node.NodeStatus;
 import java.time.Duration;
 
 /// The ways into a node, with the differences that their clients rely on. All other rules are the
@@ -27,6 +29,13 @@ public enum Entrance {
 
   boolean passesOn() {
     return this == HTTP || this == ETCD;
+  }
+
+  /// For a stream, or a request that needs the leader. As in etcd, a learner refuses those.
+  public void requireVoter(NodeStatus node) {
+    if (this == ETCD && node.members().staysLearner(node.id())) {
+      throw new RequestException(Refusal.NOT_FOR_LEARNERS);
+    }
   }
 
   /// The time limit of a request that names none. That of etcd is 7 seconds.

@@ -51,8 +51,7 @@ public final class Identities {
     if (table.revision() == preparedRevision) {
       background.brieflyAfter(PREPARATION_INTERVAL, next);
     } else {
-      background.after(
-          Duration.ZERO,
+      background.soon(
           () -> {
             roleKeys.prepare(table);
             background.brieflyAfter(PREPARATION_INTERVAL, next);

@@ -28,18 +28,16 @@ public final class LeaderForwarder {
 
   private final Node node;
   private final Map<NodeId, Address> members;
-  private final Admission admission;
   private final Background background;
 
   /// Writes that arrive now wait until this is complete.
   private volatile CompletableFuture<?> held = CompletableFuture.completedFuture(null);
 
   /// @param members the known addresses
-  public LeaderForwarder(
-      Node node, Map<NodeId, Address> members, Admission admission, Background background) {
+  public LeaderForwarder(Node node, Map<NodeId, Address> members, Background background) {
     this.node = node;
     this.members = members;
-    this.admission = admission;
+
     this.background = background;
   }
 
@@ -121,8 +119,8 @@ public final class LeaderForwarder {
         return;
       }
       try {
-        admission.checkVoter(caller);
         NodeStatus now = node.status();
+        caller.entrance().requireVoter(now);
         NodeId leader = now.leader();
         CompletableFuture<A> attempt;
         if (remote == null || leader == null || now.leads() || !caller.entrance().passesOn()) {

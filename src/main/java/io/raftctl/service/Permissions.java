@@ -1,9 +1,13 @@
 package io.raftctl.service;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
 import io.raftctl.security.ClientRole;
+import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeySet;
+import io.raftctl.store.request.Lease;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -68,6 +72,35 @@ public record Permissions(
       case READ -> roles.size() > (roles.contains(ClientRole.METRICS) ? 1 : 0);
       case WRITE, OPERATE, BREAK -> roles.contains(needed);
     };
+  }
+
+  /// @throws RequestException unless they [#allow] this role
+  public void require(ClientRole needed) {
+    if (allow(needed)) {
+      return;
+    }
+    String role = isUser() && needed.isAct() ? UserTable.ROOT : needed.text();
+    String message = "this needs the role '%s', which %s does not have".formatted(role, holder);
+    if (isUser()) {
+      String hint = "use a user with the role root; a certificate must allow the request too";
+      throw new RequestException(
+          Refusal.PERMISSION_DENIED.problem().explainedAs(ErrorCode.DENIED, message, hint));
+    }
+    throw new RequestException(
+        ErrorCode.DENIED, message, "use a certificate or a token with --role " + needed.text());
+  }
+
+  /// For a request that etcd answers only for root, and that other clients may send as readers.
+  public void requireRootIfUser() {
+    if (isUser()) {
+      require(ClientRole.OPERATE);
+    }
+  }
+
+  /// Whether a list shows a lease to the client. A client with limited keys sees only leases of the
+  /// keys that it may read. A lease without keys may be for the next key of any client.
+  public boolean mayList(Lease lease) {
+    return readable.isAll() || (!lease.keys().isEmpty() && readable.covers(lease.keys()));
   }
 
   boolean isUser() {

@@ -204,6 +204,7 @@ final class Rules {
                 root + ".service.budget",
                 root + ".client.logic",
                 root + ".client.store.logic",
+                root + ".client.stream.logic",
                 root + ".lab.simulation.."))
         .and(not(resideInAPackage(root + ".statemachine.exec..")))
         .and(not(DescribedPredicate.describe("wait for threads", this::isNotSimulated)))
@@ -212,8 +213,7 @@ final class Rules {
   }
 
   private boolean isNotSimulated(JavaClass type) {
-    return isOf(outermost(type), ".service", "Blocking")
-        || isOf(outermost(type), ".service.store.watch", "KeyEventReader");
+    return isOf(outermost(type), ".service", "Blocking");
   }
 
   private static ArchCondition<JavaClass> useSomethingUnrepeatable() {

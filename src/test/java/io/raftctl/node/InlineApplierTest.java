@@ -137,7 +137,12 @@ class InlineApplierTest {
 
   private void readable(long index) {
     long ticket =
-        pending.read("all".getBytes(UTF_8), Consistency.LINEARIZABLE, 100, answers::add).ticket();
+        pending
+            .open(
+                new NodeRequest.Read("all".getBytes(UTF_8), Consistency.LINEARIZABLE, () -> {}),
+                100,
+                answers::add)
+            .ticket();
     applier.readable(List.of(new Effects.ReadIndex(ticket, index)));
   }
 
@@ -179,7 +184,12 @@ class InlineApplierTest {
     List<Effects.ReadIndex> reads = new ArrayList<>();
     for (int i = 0; i <= 2 * InlineApplier.READS_AT_ONCE; i++) {
       long ticket =
-          pending.read("all".getBytes(UTF_8), Consistency.LINEARIZABLE, 100, answers::add).ticket();
+          pending
+              .open(
+                  new NodeRequest.Read("all".getBytes(UTF_8), Consistency.LINEARIZABLE, () -> {}),
+                  100,
+                  answers::add)
+              .ticket();
       reads.add(new Effects.ReadIndex(ticket, 0));
     }
     applier.readable(reads);
@@ -261,7 +271,7 @@ class InlineApplierTest {
   /// Adds a request that waits for the entry. The content of the request does not matter here.
   private void propose(EntryId id) {
     SessionCommand command = new SessionCommand.Plain(REQUEST, new byte[0]);
-    long ticket = pending.propose(command, 100, answers::add).ticket();
+    long ticket = pending.open(new NodeRequest.Submit(command), 100, answers::add).ticket();
     pending.accepted(new Effects.Accepted(ticket, id));
   }
 
@@ -304,7 +314,7 @@ class InlineApplierTest {
 
   @Test
   void stateOfARequestCanBeRead() {
-    long ticket = pending.ask(REQUEST, 0, 100, answers::add).ticket();
+    long ticket = pending.open(new NodeRequest.StateOf(REQUEST, 0), 100, answers::add).ticket();
     applier.readable(List.of(new Effects.ReadIndex(ticket, 1)));
     assertThat(answers).isEmpty();
     applier.apply(List.of(once(at(1, 1), "a")));
@@ -345,7 +355,7 @@ class InlineApplierTest {
   void readsAreAnsweredInOrderAfterTheirIndex() {
     List<Long> answered = new ArrayList<>();
     for (long index : new long[] {1, 2, 4}) {
-      long ticket = pending.confirm(100, _ -> answered.add(index)).ticket();
+      long ticket = pending.open(new NodeRequest.Confirm(), 100, _ -> answered.add(index)).ticket();
       applier.readable(List.of(new Effects.ReadIndex(ticket, index)));
     }
     applier.apply(List.of(opening(at(1, 1)), command(at(2, 1), "a"), command(at(3, 1), "b")));

@@ -136,6 +136,6 @@ final class LoneNode {
   /// Adds a command without a session to the inputs.
   void submit(byte[] command) {
     SessionCommand plain = new SessionCommand.Plain(new RequestId(7, 1), command);
-    next.add(pending.propose(plain, 1_000, answers::add));
+    next.add(pending.open(new NodeRequest.Submit(plain), 1_000, answers::add));
   }
 }

@@ -35,7 +35,10 @@ class PendingRequestsTest {
     byte[] command = "put k v".getBytes(UTF_8);
     long ticket =
         pending
-            .propose(new SessionCommand.Plain(new RequestId(7, 1), command), ticks, received::add)
+            .open(
+                new NodeRequest.Submit(new SessionCommand.Plain(new RequestId(7, 1), command)),
+                ticks,
+                received::add)
             .ticket();
     outcomes.put(ticket, received);
     return ticket;
@@ -45,7 +48,10 @@ class PendingRequestsTest {
     List<Answer> received = new ArrayList<>();
     long ticket =
         pending
-            .read("get k".getBytes(UTF_8), Consistency.LINEARIZABLE, TIMEOUT_TICKS, received::add)
+            .open(
+                new NodeRequest.Read("get k".getBytes(UTF_8), Consistency.LINEARIZABLE, () -> {}),
+                TIMEOUT_TICKS,
+                received::add)
             .ticket();
     outcomes.put(ticket, received);
     return ticket;

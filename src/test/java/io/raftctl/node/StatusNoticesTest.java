@@ -30,9 +30,6 @@ class StatusNoticesTest {
         public void membersChanged(Configuration members) {}
 
         @Override
-        public void rolesChanged() {}
-
-        @Override
         public void halted(String reason, Throwable cause) {}
       };
 

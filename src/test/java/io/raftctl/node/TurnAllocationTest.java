@@ -53,7 +53,10 @@ class TurnAllocationTest {
       byte[] command = ("put key" + key + " value").getBytes(UTF_8);
       RequestHeader header = RequestHeader.first(new RequestId(key, 1), 0);
       node.next.add(
-          node.pending.propose(new SessionCommand.Once(header, command), 1_000, answers::add));
+          node.pending.open(
+              new NodeRequest.Submit(new SessionCommand.Once(header, command)),
+              1_000,
+              answers::add));
       if (key % 1_000 == 0) {
         node.turn();
       }
@@ -75,7 +78,10 @@ class TurnAllocationTest {
   private long read(String command) {
     answers.clear();
     node.next.add(
-        node.pending.read(command.getBytes(UTF_8), Consistency.LINEARIZABLE, 100, answers::add));
+        node.pending.open(
+            new NodeRequest.Read(command.getBytes(UTF_8), Consistency.LINEARIZABLE, () -> {}),
+            100,
+            answers::add));
     long most = 0;
     while (answers.isEmpty()) {
       most = Math.max(most, allocated(node::turn));

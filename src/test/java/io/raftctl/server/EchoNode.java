@@ -1,17 +1,15 @@
 package io.raftctl.server;
 
-import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.Node;
-import io.raftctl.node.NodeCounters;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.time.NodeClock;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
-import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
@@ -43,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// A leader without followers, disk and consensus. It commits each command at once and replies with
 /// its text, or with the answer that the test sets. It answers on a thread of its own, except for
 /// changes of the members.
-public final class EchoNode implements Node {
+public final class EchoNode extends Node implements AutoCloseable {
   /// The entry that the disk has lost, or 0.
   public volatile long lost;
 
@@ -85,7 +83,6 @@ public final class EchoNode implements Node {
   public final AtomicInteger changes = new AtomicInteger();
 
   private final NodeId id;
-  private final NodeCounters counters = new NodeCounters();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
   private final List<Entry> log = new ArrayList<>();
@@ -101,6 +98,7 @@ public final class EchoNode implements Node {
   public volatile boolean appendsSecondHalf;
 
   public EchoNode(NodeId id) {
+    super(id, NodeClock.SYSTEM, AccessTable.EMPTY);
     this.members = Configuration.of(List.of(id));
     this.id = id;
     this.leader = id;
@@ -126,10 +124,35 @@ public final class EchoNode implements Node {
   }
 
   @Override
-  public void submit(SessionCommand command, Duration timeout, Consumer<? super Answer> done) {
-    beforeSubmit.run();
-    Entry entry = append(CommandEnvelope.encode(command));
-    answer(entry.id(), bytes(command), done);
+  public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
+    EntryId last = new EntryId(1, commitIndex());
+    switch (request) {
+      case NodeRequest.Submit(SessionCommand command) -> {
+        beforeSubmit.run();
+        answer(append(CommandEnvelope.encode(command)).id(), bytes(command), done);
+      }
+      case NodeRequest.StateOf _ -> answer(last, new byte[0], done);
+      case NodeRequest.Read(byte[] command, _, Runnable delayed) -> {
+        if (isHolding()) {
+          delayed.run();
+        }
+        answer(last, command, done);
+      }
+      case NodeRequest.ChangeMembers(Configuration before, MembershipChange change) ->
+          change(before, change, done);
+      case NodeRequest.Transfer(NodeId target) -> {
+        String named = target == null ? "anybody" : target.value();
+        answer(EntryId.NONE, named.getBytes(StandardCharsets.UTF_8), done);
+      }
+      case NodeRequest.Confirm() -> {
+        Answer wanted = answer;
+        thread.execute(
+            () -> {
+              beforeState.run();
+              done.accept(wanted != null ? wanted : new Answer.Done(last, Reply.ok("")));
+            });
+      }
+    }
   }
 
   private static byte[] bytes(SessionCommand command) {
@@ -140,36 +163,14 @@ public final class EchoNode implements Node {
     };
   }
 
-  @Override
-  public void ask(RequestId id, long since, Duration timeout, Consumer<? super Answer> done) {
-    answer(new EntryId(1, commitIndex()), new byte[0], done);
-  }
-
   public synchronized Entry append(byte[] data) {
     Entry entry = new Entry(new EntryId(1, log.size() + 1L), Entry.Kind.COMMAND, data);
     log.add(entry);
     return entry;
   }
 
-  @Override
-  public void read(
-      byte[] command,
-      Consistency consistency,
-      Duration timeout,
-      Runnable delayed,
-      Consumer<? super Answer> done) {
-    if (isHolding()) {
-      delayed.run();
-    }
-    answer(new EntryId(1, commitIndex()), command, done);
-  }
-
-  @Override
-  public void change(
-      Configuration before,
-      MembershipChange change,
-      Duration timeout,
-      Consumer<? super Answer> done) {
+  private void change(
+      Configuration before, MembershipChange change, Consumer<? super Answer> done) {
     Answer wanted = answer;
     if (wanted != null) {
       done.accept(wanted);
@@ -183,12 +184,6 @@ public final class EchoNode implements Node {
     members = after;
     done.accept(new Answer.Done(new EntryId(1, commitIndex()), Reply.ok("")));
     changes.incrementAndGet();
-  }
-
-  @Override
-  public void transfer(@Nullable NodeId target, Duration timeout, Consumer<? super Answer> done) {
-    String named = target == null ? "anybody" : target.value();
-    answer(EntryId.NONE, named.getBytes(StandardCharsets.UTF_8), done);
   }
 
   private synchronized void answer(EntryId entry, byte[] command, Consumer<? super Answer> done) {
@@ -205,27 +200,12 @@ public final class EchoNode implements Node {
   }
 
   @Override
-  public void state(
-      Duration timeout, Consumer<? super AppliedState> done, Consumer<? super Answer> failed) {
-    Answer wanted = answer;
-    EntryId last = new EntryId(1, commitIndex());
+  public void state(Consumer<@Nullable AppliedState> taker) {
     byte[] log = log().toString().getBytes(StandardCharsets.UTF_8);
-    thread.execute(
-        () -> {
-          beforeState.run();
-          if (wanted != null) {
-            failed.accept(wanted);
-          } else {
-            done.accept(
-                new AppliedState(
-                    last,
-                    new byte[0],
-                    new SessionMachine.State(
-                        target -> target.write(log),
-                        new SessionTable(SessionLimits.DEFAULT),
-                        access)));
-          }
-        });
+    var state =
+        new SessionMachine.State(
+            target -> target.write(log), new SessionTable(SessionLimits.DEFAULT), access);
+    taker.accept(new AppliedState(new EntryId(1, commitIndex()), new byte[0], state));
   }
 
   private synchronized List<Entry> log() {
@@ -233,8 +213,8 @@ public final class EchoNode implements Node {
   }
 
   @Override
-  public void receive(Input.Received message) {
-    received.add(message.message());
+  public boolean offer(Input input) {
+    return received.add(((Input.Received) input).message());
   }
 
   private synchronized long commitIndex() {
@@ -275,11 +255,6 @@ public final class EchoNode implements Node {
   @Override
   public @Nullable String halted() {
     return halted;
-  }
-
-  @Override
-  public NodeCounters counters() {
-    return counters;
   }
 
   @Override

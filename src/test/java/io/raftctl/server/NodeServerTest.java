@@ -313,10 +313,10 @@ class NodeServerTest {
     NodeServer server =
         TestNodes.start(
             settings(listen, anyPort(), null),
-            (given, transport, listener, taken) -> {
+            TestNodes.starting(new NodeId("1")),
+            (transport, listener, taken) -> {
               taken.accept(node::close);
               asked.set(askEarly(listen));
-              return node;
             },
             _ -> {});
     server.close();
@@ -333,10 +333,10 @@ class NodeServerTest {
     try (NodeServer server =
         TestNodes.start(
             settings(anyPort(), anyPort(), ready),
-            (given, transport, listener, taken) -> {
+            node,
+            (transport, listener, taken) -> {
               taken.accept(node::close);
               found.set(Files.exists(ready));
-              return node;
             },
             _ -> {})) {
       assertThat(found).isFalse();
@@ -367,10 +367,10 @@ class NodeServerTest {
             () ->
                 TestNodes.start(
                     settings(listen, anyPort(), ready),
-                    (given, transport, listener, taken) -> {
+                    node,
+                    (transport, listener, taken) -> {
                       taken.accept(node::close);
                       assertThat(vanishing.toFile().delete()).isTrue();
-                      return node;
                     },
                     _ -> {}))
         .isInstanceOf(StartException.class)
@@ -387,9 +387,9 @@ class NodeServerTest {
     try (NodeServer server =
         TestNodes.start(
             settings(anyPort(), anyPort(), null),
-            (given, transport, listener, taken) -> {
+            node,
+            (transport, listener, taken) -> {
               listener.halted("the disk failed", new IllegalStateException());
-              return node;
             },
             _ -> {})) {
       assertThat(server.halted()).isCompletedWithValue("the disk failed");

@@ -10,6 +10,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -65,13 +66,11 @@ class StoredNodeTest {
   }
 
   private Node start(StateMachine machine) throws StartException {
-    return StoredNode.start(
-        TestServer.alone(folder.resolve("data")),
-        null,
-        machine,
-        _ -> {},
-        new StatusRecorder(),
-        taken::push);
+    NodeSettings settings = TestServer.alone(folder.resolve("data"));
+    Node node = TestNodes.starting(settings.id());
+    var _ = node.when(status -> !statuses.add(status));
+    StoredNode.start(node, settings, null, machine, _ -> {}, new Unheard(), taken::push);
+    return node;
   }
 
   @AfterEach
@@ -81,7 +80,7 @@ class StoredNodeTest {
     }
   }
 
-  private final class StatusRecorder implements NodeListener {
+  private static final class Unheard implements NodeListener {
     @Override
     public void begins(long incarnation) {}
 
@@ -94,15 +93,10 @@ class StoredNodeTest {
     public void membersChanged(Configuration members) {}
 
     @Override
-    public void rolesChanged() {
-      statuses.add(started.join().status());
-    }
-
-    @Override
     public void halted(String reason, Throwable cause) {}
   }
 
-  /// The status is complete at each notice, so a waiting request need not poll.
+  /// A condition sees each status, so a waiting request need not poll.
   @Test
   void roleChangesAreReportedOnceTheStatusHasThem() {
     Await.until("the node reports that it leads", () -> isReported("leader", false, false));
@@ -125,7 +119,12 @@ class StoredNodeTest {
     Configuration alone = started.join().status().members();
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
     MembershipChange change = new MembershipChange(alone.voters(), new TreeSet<>(List.of(TWO)));
-    started.join().change(alone, change, Duration.ofSeconds(30), outcome::complete);
+    started
+        .join()
+        .request(
+            new NodeRequest.ChangeMembers(alone, change),
+            Duration.ofSeconds(30),
+            outcome::complete);
     return outcome.join();
   }
 
@@ -200,7 +199,7 @@ class StoredNodeTest {
 
     AtomicBoolean released = new AtomicBoolean();
     Node restarted = start(new HeldStore(new KeyValueStore(), released));
-    AccessControl access = TestAccess.of(restarted, true, _ -> {});
+    AccessControl access = TestAccess.of(restarted, true);
     Credentials client = new Credentials(null, token, true);
     Await.until("the node leads", () -> restarted.status().leader() != null);
     assertThatThrownBy(() -> access.check(client, ClientRole.READ))
@@ -221,7 +220,9 @@ class StoredNodeTest {
         "the command is applied",
         () -> {
           CompletableFuture<Answer> outcome = new CompletableFuture<>();
-          started.join().submit(command, Duration.ofSeconds(30), outcome::complete);
+          started
+              .join()
+              .request(new NodeRequest.Submit(command), Duration.ofSeconds(30), outcome::complete);
           return outcome.join() instanceof Answer.Done;
         });
   }

@@ -2,6 +2,10 @@ package io.raftctl.server;
 
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.node.ForegroundNode;
+import io.raftctl.node.Node;
+import io.raftctl.node.time.NodeClock;
+import io.raftctl.raft.NodeId;
+import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.exec.ExecSettings;
 
 /// Starts nodes in this process, with the pages that `raftctl node` gives them.
@@ -17,8 +21,15 @@ public final class TestNodes {
     return NodeServer.start(settings, exec, ForegroundNode.pages(settings), log);
   }
 
-  public static NodeServer start(NodeSettings settings, NodeServer.NodeStarter starter, NodeLog log)
+  public static NodeServer start(
+      NodeSettings settings, Node node, NodeServer.NodeStarter starter, NodeLog log)
       throws StartException {
-    return NodeServer.start(settings, starter, ForegroundNode.pages(settings), log);
+    return NodeServer.serve(
+        settings, node, null, null, starter, ForegroundNode.pages(settings), log);
+  }
+
+  /// A node that has not begun.
+  public static Node starting(NodeId id) {
+    return new Node(id, NodeClock.SYSTEM, AccessTable.EMPTY);
   }
 }

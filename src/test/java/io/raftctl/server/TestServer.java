@@ -48,11 +48,11 @@ public final class TestServer implements AutoCloseable {
     this.server =
         TestNodes.start(
             settings,
-            (given, connected, hearing, taken) -> {
+            node,
+            (connected, hearing, taken) -> {
               taken.accept(node::close);
               transport = connected;
               listener = hearing;
-              return node;
             },
             log::add);
     this.channel =
@@ -115,13 +115,13 @@ public final class TestServer implements AutoCloseable {
   public void changeMembers(Configuration members) {
     node.members = members;
     Objects.requireNonNull(listener).membersChanged(members);
-    Objects.requireNonNull(listener).rolesChanged();
+    node.turned(node.status(), false);
   }
 
   /// Ends the node's leadership, and reports it to the server.
   public void stepDown() {
     node.role = "follower";
-    Objects.requireNonNull(listener).rolesChanged();
+    node.turned(node.status(), false);
   }
 
   /// Reports that the node has stopped because of a failure.

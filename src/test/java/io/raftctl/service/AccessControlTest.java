@@ -9,6 +9,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.EchoNode;
+import io.raftctl.server.connection.RequestReports;
 import io.raftctl.statemachine.access.AccessChange;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.AccessToken;
@@ -36,7 +37,7 @@ class AccessControlTest {
     AccessToken known =
         new AccessToken(Tokens.hash(token), "backup", List.of("operate", "later"), "");
     node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
-    access = TestAccess.of(node, true, log::add);
+    access = TestAccess.of(node, true);
   }
 
   @AfterEach
@@ -48,6 +49,12 @@ class AccessControlTest {
       @Nullable CertifiedName certificate, @Nullable String sent, ClientRole needed)
       throws RequestException {
     return access.check(new Credentials(certificate, sent, true), needed);
+  }
+
+  private void logAct(Credentials client, Permissions granted, String request, String details) {
+    RequestReports.Running report = new RequestReports(log::add).begin(request, "", client);
+    var _ = report.admitted(new Caller(Entrance.RAFTCTL, granted));
+    report.logAct(request, details);
   }
 
   @Test
@@ -66,8 +73,8 @@ class AccessControlTest {
     String holder = "token " + Tokens.hash(token).substring(0, 8) + " (backup)";
     Permissions granted = check(null, token, ClientRole.OPERATE);
     assertThat(granted.holder()).isEqualTo(holder);
-    access.logAct(new Credentials(null, token, true), granted, "the request", "");
-    access.logAct(new Credentials(null, token, true), granted, "the request", "x".repeat(1001));
+    logAct(new Credentials(null, token, true), granted, "the request", "");
+    logAct(new Credentials(null, token, true), granted, "the request", "x".repeat(1001));
     assertThat(log)
         .containsExactly(
             holder + " requests the request",
@@ -91,10 +98,10 @@ class AccessControlTest {
   @Test
   void unknownCookieIsIgnoredWhereNoTokenIsNeeded() throws Exception {
     String foreign = Tokens.create();
-    AccessControl open = TestAccess.of(node, false, log::add);
+    AccessControl open = TestAccess.of(node, false);
     Credentials nobody = new Credentials(null, foreign, true, true, null, null);
     assertThat(open.check(nobody, ClientRole.BREAK)).isEqualTo(Permissions.ALL);
-    open.logAct(nobody, Permissions.ALL, "the request", "");
+    logAct(nobody, Permissions.ALL, "the request", "");
     assertThat(log).isEmpty();
     assertThat(
             access
@@ -110,29 +117,29 @@ class AccessControlTest {
   @Test
   void tokenInPlainTextIsRefused() {
     Credentials exposed = new Credentials(null, token, false);
-    AccessControl open = TestAccess.of(node, false, log::add);
+    AccessControl open = TestAccess.of(node, false);
     assertThatThrownBy(() -> open.check(exposed, ClientRole.READ))
         .hasMessageContaining("sent in plain text");
   }
 
   @Test
   void plainClusterAnswersEverybodyAndLimitsTokens() throws Exception {
-    AccessControl open = TestAccess.of(node, false, log::add);
+    AccessControl open = TestAccess.of(node, false);
     Credentials nobody = new Credentials(null, null, false);
     assertThat(open.check(nobody, ClientRole.BREAK)).isEqualTo(Permissions.ALL);
     Credentials client = new Credentials(null, token, true);
     assertThatThrownBy(() -> open.check(client, ClientRole.BREAK))
         .hasMessageContaining("the role 'break'");
-    open.logAct(nobody, Permissions.ALL, "the request", "");
+    logAct(nobody, Permissions.ALL, "the request", "");
     assertThat(log).isEmpty();
-    open.logAct(client, open.check(client, ClientRole.OPERATE), "the request", "");
+    logAct(client, open.check(client, ClientRole.OPERATE), "the request", "");
     assertThat(log).singleElement().asString().endsWith("(backup) requests the request");
   }
 
   @Test
   void requestsOfNodesAreNotLogged() throws Exception {
     CertifiedName node2 = CertifiedName.ofNode("2", List.of("db2"));
-    access.logAct(
+    logAct(
         new Credentials(node2, null, true),
         check(node2, null, ClientRole.OPERATE),
         "the request",

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftctl.api.Refusal;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
-import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.server.TestNodes;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
@@ -30,8 +30,8 @@ class AdmissionTest {
   }
 
   private static void check(Permissions client, Request request) {
-    new Admission(new NodeGate(new NodeId("1"), AccessTable.EMPTY), Map.of(), null, 128, 1 << 20)
-        .checkRequest(new Caller(Entrance.ETCD, client), request);
+    new Admission(TestNodes.starting(new NodeId("1")), Map.of(), null, 128, 1 << 20)
+        .admit(new Caller(Entrance.ETCD, client), request);
   }
 
   private static void assertAllowed(Permissions client, Request request) {

@@ -49,8 +49,7 @@ class UserAccessTest {
     return new AccessControl(
         identities,
         new AccessControl.Port(
-            needsCredentials, takesPasswords, true, name -> !name.nodes().isEmpty()),
-        _ -> {});
+            needsCredentials, takesPasswords, true, name -> !name.nodes().isEmpty()));
   }
 
   private String token(String user) {
@@ -77,7 +76,7 @@ class UserAccessTest {
   private boolean maySubmit(Credentials client, String command) {
     try {
       new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20)
-          .checkCommand(
+          .admit(
               plain.admit(client, ClientRole.WRITE, Entrance.RAFTCTL), Bytes.of(command).toArray());
       return true;
     } catch (RequestException refusal) {
@@ -144,8 +143,8 @@ class UserAccessTest {
   void newKeyEndsALoginThatTheNodeHasAccepted() {
     Credentials ann = with(token("ann"));
     assertThat(maySubmit(ann, "put app/a 1")).isTrue();
-    change(new UserChange(UserChange.Kind.AUTH_DISABLE, "", ""));
-    change(new UserChange(UserChange.Kind.AUTH_ENABLE, "", "another key"));
+    change(new UserChange(UserChange.Kind.AUTH_DISABLE, ""));
+    change(new UserChange(UserChange.Kind.AUTH_ENABLE, "").withSecret("another key"));
 
     assertThatThrownBy(() -> plain.check(ann, ClientRole.READ)).hasMessage("invalid auth token");
   }
@@ -157,12 +156,12 @@ class UserAccessTest {
     assertThatThrownBy(() -> plain.check(changed, ClientRole.READ))
         .hasMessage("invalid auth token");
     Caller stream = plain.admit(with(ann), ClientRole.READ, Entrance.ETCD);
-    change(new UserChange(UserChange.Kind.USER_PASSWD, "ann", "another hash"));
+    change(new UserChange(UserChange.Kind.USER_PASSWD, "ann").withSecret("another hash"));
 
     assertThatThrownBy(() -> plain.check(with(ann), ClientRole.READ))
         .hasMessage("invalid auth token");
     stream.checkAgain();
-    change(new UserChange(UserChange.Kind.USER_DELETE, "ann", ""));
+    change(new UserChange(UserChange.Kind.USER_DELETE, "ann"));
     assertThatThrownBy(stream::checkAgain).hasMessage("Auth is on, and there is no user 'ann'");
   }
 
@@ -195,7 +194,7 @@ class UserAccessTest {
 
   @Test
   void certificateIsNoUserUnlessThePortAllowsIt() {
-    var port = new AccessControl(identities, AccessControl.Port.forClients(true, false), _ -> {});
+    var port = new AccessControl(identities, AccessControl.Port.forClients(true, false));
 
     assertThatThrownBy(() -> port.check(certificate("root"), ClientRole.READ))
         .hasMessage("Auth is on, and the request has no user");
@@ -230,7 +229,7 @@ class UserAccessTest {
     RoleKeys.Keys before = roles.of("app", node.access.users());
     assertThat(before.grants()).isNotEmpty();
 
-    change(new UserChange(UserChange.Kind.ROLE_ADD, "other", ""));
+    change(new UserChange(UserChange.Kind.ROLE_ADD, "other"));
     assertThat(roles.of("app", node.access.users())).isSameAs(before);
     change(TestUsers.grant(KeyGrant.Kind.READ, "x", "y"));
     assertThat(roles.of("app", node.access.users()).readable()).isNotEqualTo(before.readable());
@@ -263,7 +262,7 @@ class UserAccessTest {
 
   @Test
   void onlyAClientWithAllRolesManagesUsersWhileAuthIsOff() {
-    change(new UserChange(UserChange.Kind.AUTH_DISABLE, "", ""));
+    change(new UserChange(UserChange.Kind.AUTH_DISABLE, ""));
     AccessControl port = port(true, true);
     Credentials most = certificate("bob", ClientRole.WRITE, ClientRole.OPERATE);
     Credentials all = certificate("bob", ClientRole.values());

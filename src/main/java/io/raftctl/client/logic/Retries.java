@@ -31,7 +31,9 @@ public final class Retries {
     /// A change whose cancellation holds for all attempts.
     COMMAND(ErrorCode.CANCELLED),
     /// A negative reply of the state machine holds for all attempts, too.
-    TOKEN_CHANGE(ErrorCode.CANCELLED, ErrorCode.NEGATIVE);
+    TOKEN_CHANGE(ErrorCode.CANCELLED, ErrorCode.NEGATIVE),
+    /// The opening of a stream. Many requests wait for it, so its pauses stay short.
+    STREAM;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list cannot be changed.
     private final List<ErrorCode> settling;
@@ -180,7 +182,7 @@ public final class Retries {
       return isOver(nowNanos) ? timedOut() : send(target.at(leader), nowNanos);
     }
     Duration pause = Duration.ofNanos(Math.clamp(deadlineNanos - nowNanos, 0, pauseNanos));
-    pauseNanos = Math.min(2 * pauseNanos, PAUSE_MAX);
+    pauseNanos = Math.min(2 * pauseNanos, kind == Kind.STREAM ? PAUSE_MAX / 4 : PAUSE_MAX);
     return new Pause(pause);
   }
 

@@ -2,6 +2,7 @@ package io.raftctl.client.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -12,43 +13,37 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
+import io.raftctl.client.ClientSession;
+import io.raftctl.client.stream.logic.StreamRequest;
+import io.raftctl.client.stream.logic.StreamSender;
 import io.raftctl.proto.v1.ClientGrpc;
 import io.raftctl.proto.v1.CommandBatch;
+import io.raftctl.proto.v1.CommandOutcome;
+import io.raftctl.proto.v1.CommandRequest;
+import io.raftctl.proto.v1.Done;
 import io.raftctl.proto.v1.OutcomeBatch;
+import io.raftctl.proto.v1.Refused;
 import io.raftctl.security.ClientCredentials;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// One channel with one stream to one node. It is opened only once. After its end, the client
 /// records which requests have no outcome, and only then creates another instance.
 ///
-/// The event loop owns it and calls the listener.
-final class StreamConnection {
-  interface Listener {
-    /// More can be sent.
-    void onReady();
-
-    void onOutcomes(OutcomeBatch outcomes);
-
-    /// The stream has ended.
-    ///
-    /// @param reason what happened, as a part of a message
-    void onClosed(String reason);
-
-    /// The node does not allow this client to send commands. It has accepted none of those without
-    /// an outcome.
-    void onRefused(Problem refusal);
-  }
+/// The event loop owns it and calls the sender.
+final class StreamConnection implements StreamSender.Connection {
 
   private static final Metadata.Key<byte[]> HINT =
       Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private final Address node;
-  private final InetSocketAddress address;
   private final ClientCredentials credentials;
   private final EventLoop loop;
-  private final Listener listener;
-  private final ManagedChannel channel;
+  private final StreamSender sender;
+  private @Nullable ManagedChannel channel;
   private @Nullable ClientCallStreamObserver<CommandBatch> requests;
   private boolean closed;
   private long openedNanos;
@@ -56,28 +51,31 @@ final class StreamConnection {
   /// How long it took to connect, or -1 before that.
   private long setUpNanos = -1;
 
-  /// @param address the resolved address of the node
   StreamConnection(
-      Address node,
-      InetSocketAddress address,
-      ClientCredentials credentials,
-      EventLoop loop,
-      Listener listener) {
+      Address node, ClientCredentials credentials, EventLoop loop, StreamSender sender) {
     this.node = node;
-    this.address = address;
+
     this.credentials = credentials;
     this.loop = loop;
-    this.listener = listener;
-    channel = NodeChannels.open(address, credentials, loop);
+    this.sender = sender;
   }
 
-  void open() {
+  /// @param address the address of the node, after the attempt to resolve it
+  void open(InetSocketAddress address) {
+    if (closed) {
+      return;
+    }
+    if (address.isUnresolved()) {
+      closed(node.host() + " is not a known host");
+      return;
+    }
     String host = address.getAddress().getHostAddress();
     Problem exposure = Exchange.exposure(host, node, credentials);
     if (exposure != null) {
       refused(exposure);
       return;
     }
+    channel = NodeChannels.open(address, credentials, loop);
     openedNanos = System.nanoTime();
     var _ =
         ClientGrpc.newStub(channel)
@@ -85,32 +83,86 @@ final class StreamConnection {
             .submit(new Observer());
   }
 
-  /// Whether the node is connected and can take more requests.
-  boolean isReady() {
+  @Override
+  public boolean isReady() {
     return !closed && requests != null && requests.isReady();
-  }
-
-  /// Whether the connection setup has not ended yet.
-  boolean isConnecting() {
-    return setUpNanos < 0;
   }
 
   /// The time of the connection setup: two round trips, more with TLS, and the delays of a busy
   /// machine.
-  long setUpNanos() {
+  @Override
+  public long setUpNanos() {
     return setUpNanos;
   }
 
-  void send(CommandBatch batch) {
-    if (requests != null) {
-      requests.onNext(batch);
+  @Override
+  public void send(List<StreamSender.Sending> batch, ClientSession session, long settledBelow) {
+    long now = System.nanoTime();
+    CommandBatch.Builder message = CommandBatch.newBuilder();
+    batch.forEach(
+        it -> message.addRequests(encode(it, session, now).setSettledBelow(settledBelow)));
+    Objects.requireNonNull(requests).onNext(message.build());
+  }
+
+  /// Gives the node a time limit that ends before the client's, so that its answer arrives. The
+  /// margin grows with the time of the connection setup, as the node may be far away.
+  private CommandRequest.Builder encode(
+      StreamSender.Sending sending, ClientSession session, long nowNanos) {
+    StreamRequest request = sending.request();
+    long millis = TimeUnit.NANOSECONDS.toMillis(request.deadlineNanos() - nowNanos);
+    long early = Math.max(Math.min(millis / 4, 200), TimeUnit.NANOSECONDS.toMillis(setUpNanos));
+    return CommandRequest.newBuilder()
+        .setSession(session.id())
+        .setSequence(request.sequence())
+        .setSince(session.since())
+        .setAfter(sending.after())
+        .setCommand(UnsafeByteOperations.unsafeWrap(request.command()))
+        .setTimeoutMillis((int) Math.max(1, millis - Math.min(early, millis / 2)))
+        .setReadOnly(request.readOnly());
+  }
+
+  private void take(CommandOutcome outcome) {
+    if (outcome.hasDone()) {
+      Done done = outcome.getDone();
+      sender.onDone(
+          outcome.getSequence(), done.getIndex(), done.getTerm(), done.getOk(), done.getReply());
+    } else {
+      sender.onFailed(outcome.getSequence(), problem(outcome));
     }
   }
 
-  /// Ends the stream without a call of the listener.
-  void close() {
+  private static Problem problem(CommandOutcome outcome) {
+    return switch (outcome.getKindCase()) {
+      case REFUSED -> problem(outcome.getRefused());
+      case NOT_LEADER ->
+          Problem.notLeader(
+              "the node is no longer the leader",
+              "",
+              null,
+              Address.endpointOrNull(outcome.getNotLeader().getAddress()));
+      case UNAVAILABLE -> Problem.unavailable(outcome.getUnavailable().getReason(), "");
+      case CANCELLED -> new Problem(ErrorCode.CANCELLED, "", "");
+      case FORGOTTEN -> new Problem(ErrorCode.EXPIRED, "", "");
+      case INDETERMINATE ->
+          new Problem(ErrorCode.INDETERMINATE, outcome.getIndeterminate().getReason(), "");
+      case DONE, KIND_NOT_SET ->
+          new Problem(ErrorCode.INDETERMINATE, "the node sent an answer of an unknown kind", "");
+    };
+  }
+
+  private static Problem problem(Refused refused) {
+    ErrorCode code =
+        refused.getCode().isEmpty() ? ErrorCode.INVALID : ErrorCode.of(refused.getCode());
+    return Problem.received(
+        code, refused.getReason(), refused.getHint().isEmpty() ? null : refused.getHint());
+  }
+
+  @Override
+  public void close() {
     closed = true;
-    channel.shutdownNow();
+    if (channel != null) {
+      channel.shutdownNow();
+    }
   }
 
   /// Events after [#close] are dropped.
@@ -124,21 +176,18 @@ final class StreamConnection {
 
   private void closed(String reason) {
     close();
-    listener.onClosed(reason);
+    sender.onBroken(reason);
   }
 
   private void refused(Problem refusal) {
     close();
-    listener.onRefused(refusal);
+    sender.onDenied(refusal);
   }
 
-  /// Earlier releases send the hint only as a part of the description.
   private static Problem denial(Status status, @Nullable Metadata trailers) {
     byte[] hint = trailers == null ? null : trailers.get(HINT);
     String line = String.valueOf(status.getDescription());
-    return hint == null
-        ? Problem.of(ErrorCode.DENIED, line)
-        : Problem.of(ErrorCode.DENIED, line, new String(hint, UTF_8));
+    return Problem.received(ErrorCode.DENIED, line, hint == null ? null : new String(hint, UTF_8));
   }
 
   private final class Observer implements ClientResponseObserver<CommandBatch, OutcomeBatch> {
@@ -150,12 +199,16 @@ final class StreamConnection {
 
     private void ready() {
       setUpNanos = setUpNanos < 0 ? System.nanoTime() - openedNanos : setUpNanos;
-      listener.onReady();
+      sender.pump();
     }
 
     @Override
     public void onNext(OutcomeBatch outcomes) {
-      onLoop(() -> listener.onOutcomes(outcomes));
+      onLoop(
+          () -> {
+            outcomes.getOutcomesList().forEach(StreamConnection.this::take);
+            sender.onAnswers();
+          });
     }
 
     @Override

@@ -7,8 +7,8 @@
 /// ```
 ///
 /// Read [io.raftctl.client.stream.StreamClient] for the guarantees, then
-/// [io.raftctl.client.stream.InFlight], which implements them without input or output. Only this
-/// package of the client uses protobuf, gRPC and Netty.
+/// [io.raftctl.client.stream.logic.InFlight], which implements them without input or output. Only
+/// this package of the client uses protobuf, gRPC and Netty.
 @NullMarked
 package io.raftctl.client.stream;
 

@@ -79,6 +79,12 @@ final class RequestSchedule {
           case 6, 7 -> StoreRequest.DELETE;
           case 8, 9, 10 -> StoreRequest.READ;
           case 11, 12, 13, 14 -> StoreRequest.TXN;
+          case 16 ->
+              switch (random.nextInt(3)) {
+                case 0 -> StoreRequest.STREAM;
+                case 1 -> StoreRequest.EVENTS;
+                default -> StoreRequest.PUT;
+              };
           case 17 -> random.nextBoolean() ? StoreRequest.USER : StoreRequest.HISTORY;
           default -> StoreRequest.PUT;
         });

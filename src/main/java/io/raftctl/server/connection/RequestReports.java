@@ -2,8 +2,10 @@ package io.raftctl.server.connection;
 
 import io.raftctl.api.Latencies;
 import io.raftctl.api.NodeLog;
+import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
+import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.Collection;
@@ -13,7 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts and times the requests of all ports, and logs those that are denied. Any thread may call.
+/// Counts and times the requests of all ports, and logs denials and the acts of operators. Any
+/// thread may call.
 public final class RequestReports {
   /// The most different lines about denied requests in ten seconds.
   private static final int DENIALS_MAX = 10;
@@ -60,7 +63,7 @@ public final class RequestReports {
     private final Credentials client;
     private final long begunNanos = System.nanoTime();
     private final AtomicBoolean hasEnded = new AtomicBoolean();
-    private volatile String holder = "a client";
+    private volatile Permissions permissions = Permissions.NONE;
 
     private Running(Kind kind, Credentials client) {
       this.kind = kind;
@@ -69,8 +72,38 @@ public final class RequestReports {
 
     /// Notes the identity of the client for the log.
     public Caller admitted(Caller caller) {
-      holder = caller.permissions().holder();
+      permissions = caller.permissions();
       return caller.withDenials(this::logIfDenied);
+    }
+
+    /// Logs an act of an operator with an identity.
+    ///
+    /// @param request the route or the method
+    /// @param details the members, tokens or links that it concerns, in one line; may be empty
+    public void logAct(String request, String details) {
+      boolean isNamed =
+          !permissions.equals(Permissions.ALL)
+              && !permissions.equals(Permissions.NODE)
+              && client.onBehalfOf() == null;
+      if (isNamed && !isOfNode(request)) {
+        log.accept(
+            (permissions.holder()
+                    + " requests "
+                    + request
+                    + " "
+                    + RequestException.oneLine(details))
+                .strip());
+      }
+    }
+
+    /// Requests of nodes are not logged: a joining node sends several a second, and a node that
+    /// passes on a request has already logged it.
+    private boolean isOfNode(String request) {
+      CertifiedName certificate = client.certificate();
+      return !client.hasAccessToken()
+          && certificate != null
+          && certificate.clients().isEmpty()
+          && (!certificate.nodes().isEmpty() || request.equals("raftctl.v1.Admin/ChangeMembers"));
     }
 
     /// Only the first call counts.
@@ -98,7 +131,7 @@ public final class RequestReports {
     }
 
     private String description() {
-      return "%s for %s at %s".formatted(kind.name, holder, client.host());
+      return "%s for %s at %s".formatted(kind.name, permissions.holder(), client.host());
     }
   }
 }

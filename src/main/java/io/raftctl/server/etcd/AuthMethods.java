@@ -51,26 +51,26 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
         RpcMethod.blocking(AuthGrpc.getAuthenticateMethod(), null, this::authenticate),
         change(
             AuthGrpc.getAuthEnableMethod(),
-            _ -> new UserChange(Kind.AUTH_ENABLE, "", UserService.newLoginKey())),
-        change(AuthGrpc.getAuthDisableMethod(), _ -> new UserChange(Kind.AUTH_DISABLE, "", "")),
+            _ -> new UserChange(Kind.AUTH_ENABLE, "").withSecret(UserService.newLoginKey())),
+        change(AuthGrpc.getAuthDisableMethod(), _ -> new UserChange(Kind.AUTH_DISABLE, "")),
         change(AuthGrpc.getUserAddMethod(), this::withHash, AuthMethods::addUser),
         change(
             AuthGrpc.getUserChangePasswordMethod(),
             this::withHash,
-            it -> new UserChange(Kind.USER_PASSWD, it.getName(), hash(it.getHashedPassword()))),
+            it ->
+                new UserChange(Kind.USER_PASSWD, it.getName())
+                    .withSecret(hash(it.getHashedPassword()))),
         change(
-            AuthGrpc.getUserDeleteMethod(),
-            it -> new UserChange(Kind.USER_DELETE, it.getName(), "")),
+            AuthGrpc.getUserDeleteMethod(), it -> new UserChange(Kind.USER_DELETE, it.getName())),
         change(
             AuthGrpc.getUserGrantRoleMethod(),
-            it -> new UserChange(Kind.USER_GRANT_ROLE, it.getUser(), it.getRole())),
+            it -> new UserChange(Kind.USER_GRANT_ROLE, it.getUser()).withRole(it.getRole())),
         change(
             AuthGrpc.getUserRevokeRoleMethod(),
-            it -> new UserChange(Kind.USER_REVOKE_ROLE, it.getName(), it.getRole())),
-        change(AuthGrpc.getRoleAddMethod(), it -> new UserChange(Kind.ROLE_ADD, it.getName(), "")),
+            it -> new UserChange(Kind.USER_REVOKE_ROLE, it.getName()).withRole(it.getRole())),
+        change(AuthGrpc.getRoleAddMethod(), it -> new UserChange(Kind.ROLE_ADD, it.getName())),
         change(
-            AuthGrpc.getRoleDeleteMethod(),
-            it -> new UserChange(Kind.ROLE_DELETE, it.getRole(), "")),
+            AuthGrpc.getRoleDeleteMethod(), it -> new UserChange(Kind.ROLE_DELETE, it.getRole())),
         change(AuthGrpc.getRoleGrantPermissionMethod(), AuthMethods::grant),
         change(AuthGrpc.getRoleRevokePermissionMethod(), AuthMethods::revoke),
         read(
@@ -110,12 +110,11 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
   }
 
   private static UserChange addUser(AuthUserAddRequest request) {
-    return new UserChange(
-        Kind.USER_ADD,
-        request.getName(),
-        request.getOptions().getNoPassword()
-            ? UserTable.User.NO_PASSWORD
-            : hash(request.getHashedPassword()));
+    return new UserChange(Kind.USER_ADD, request.getName())
+        .withSecret(
+            request.getOptions().getNoPassword()
+                ? UserTable.User.NO_PASSWORD
+                : hash(request.getHashedPassword()));
   }
 
   /// @param encoded a hash in Base64; empty for a password that never matches, as in etcd
@@ -148,7 +147,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
       throw new RequestException(Refusal.PERMISSION_NOT_GIVEN);
     }
     KeyGrant keys = AuthRecords.grant(request.getPerm());
-    return new UserChange(Kind.ROLE_GRANT_PERMISSION, request.getName(), "", keys);
+    return new UserChange(Kind.ROLE_GRANT_PERMISSION, request.getName()).withKeys(keys);
   }
 
   private static UserChange revoke(AuthRoleRevokePermissionRequest request) {
@@ -157,7 +156,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
             KeyGrant.Kind.READ,
             request.getKey().toByteArray(),
             request.getRangeEnd().toByteArray());
-    return new UserChange(Kind.ROLE_REVOKE_PERMISSION, request.getRole(), "", keys);
+    return new UserChange(Kind.ROLE_REVOKE_PERMISSION, request.getRole()).withKeys(keys);
   }
 
   private static AuthUserGetResponse user(AuthUserGetRequest request, UserTable table) {

@@ -7,6 +7,7 @@ import static io.raftctl.server.etcd.StoreRequests.bytes;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.raftctl.node.Node;
 import io.raftctl.proto.etcd.CampaignRequest;
 import io.raftctl.proto.etcd.CampaignResponse;
 import io.raftctl.proto.etcd.ElectionGrpc;
@@ -25,124 +26,149 @@ import io.raftctl.proto.etcd.UnlockResponse;
 import io.raftctl.security.ClientRole;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.store.Candidates;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.service.store.watch.KeyEventReader;
 import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// The methods for locks and elections. A client holds a lock, or leads, until its key is deleted.
-public record ElectionMethods(StoreService store, Admission admission, EtcdIds ids) {
+public record ElectionMethods(StoreService store, Node node, EtcdIds ids) {
   private static final String NOT_LEADER = "election: not leader";
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
-        method(LockGrpc.getLockMethod(), WRITE, this::lock),
-        method(LockGrpc.getUnlockMethod(), WRITE, this::unlock),
-        method(ElectionGrpc.getCampaignMethod(), WRITE, this::campaign),
-        method(ElectionGrpc.getProclaimMethod(), WRITE, this::proclaim),
-        method(ElectionGrpc.getResignMethod(), WRITE, this::resign),
-        method(ElectionGrpc.getLeaderMethod(), READ, this::leader),
+        method(LockGrpc.getLockMethod(), WRITE, LockRequest::getName, this::lock),
+        method(LockGrpc.getUnlockMethod(), WRITE, _ -> ByteString.EMPTY, this::unlock),
+        method(ElectionGrpc.getCampaignMethod(), WRITE, CampaignRequest::getName, this::campaign),
+        method(
+            ElectionGrpc.getProclaimMethod(),
+            WRITE,
+            it -> it.getLeader().getName(),
+            this::proclaim),
+        method(ElectionGrpc.getResignMethod(), WRITE, it -> it.getLeader().getName(), this::resign),
+        method(ElectionGrpc.getLeaderMethod(), READ, LeaderRequest::getName, this::leader),
         new RpcMethod<>(ElectionGrpc.getObserveMethod(), READ, this::observe));
   }
 
-  private static <Q, A> RpcMethod<Q, A> method(
-      MethodDescriptor<Q, A> descriptor, ClientRole role, RpcMethod.Steps<Q, A> steps) {
+  private <Q, A> RpcMethod<Q, A> method(
+      MethodDescriptor<Q, A> descriptor,
+      ClientRole role,
+      Function<Q, ByteString> name,
+      BiFunction<Candidates, Q, CompletableFuture<A>> steps) {
     return RpcMethod.unary(
-        descriptor, role, (caller, request) -> start(caller, () -> steps.answer(caller, request)));
+        descriptor,
+        role,
+        (caller, request) -> call(caller, name.apply(request), all -> steps.apply(all, request)));
   }
 
-  /// As in etcd, the error of a step loses its code.
-  private static <A> CompletableFuture<A> start(Caller caller, Callable<A> steps) {
-    return Blocking.start(
-        () -> {
-          try {
-            return steps.call();
-          } catch (RequestException problem) {
-            caller.denials().accept(problem);
-            Status status = GrpcProblems.encode(problem, Entrance.ETCD).getStatus();
-            throw Candidates.error(status.getDescription());
-          }
-        });
+  /// As in etcd, the errors of locks and elections have no code.
+  private <A> CompletableFuture<A> call(
+      Caller caller, ByteString name, Function<Candidates, CompletableFuture<A>> steps) {
+    Candidates candidates = new Candidates(store, caller, bytes(name));
+    CompletableFuture<A> running = steps.apply(candidates);
+    CompletableFuture<A> reply =
+        running.exceptionally(
+            failure -> {
+              RequestException problem = RequestException.of(failure);
+              caller.denials().accept(problem);
+              String text =
+                  GrpcProblems.encode(problem, Entrance.ETCD).getStatus().getDescription();
+              throw Status.UNKNOWN.withDescription(text).asRuntimeException();
+            });
+    var _ =
+        reply.whenComplete(
+            (_, _) -> {
+              running.cancel(true);
+              candidates.cancel();
+            });
+    return reply;
   }
 
-  private LockResponse lock(Caller caller, LockRequest request) throws InterruptedException {
-    Candidates candidates = new Candidates(store, caller, request.getName());
-    Candidates.Candidate own = candidates.enter(request.getLease(), Bytes.EMPTY).candidate();
-    long revision = candidates.awaitVictory(own, "mutex: session is expired");
-    return LockResponse.newBuilder()
-        .setHeader(ids.header(revision))
-        .setKey(StoreReplies.bytes(own.key()))
-        .build();
+  private CompletableFuture<LockResponse> lock(Candidates all, LockRequest request) {
+    LockResponse.Builder reply = LockResponse.newBuilder();
+    return all.enter(request.getLease(), Bytes.EMPTY)
+        .thenCompose(
+            entry -> {
+              reply.setKey(StoreReplies.bytes(entry.candidate().key()));
+              return all.victory(entry.candidate(), "mutex: session is expired");
+            })
+        .thenApply(revision -> reply.setHeader(ids.header(revision)).build());
   }
 
-  private UnlockResponse unlock(Caller caller, UnlockRequest request) throws InterruptedException {
+  private CompletableFuture<UnlockResponse> unlock(Candidates all, UnlockRequest request) {
     Request deletion = new Request.DeleteRange(KeyRange.key(bytes(request.getKey())), false);
-    Result done = new Candidates(store, caller, ByteString.EMPTY).execute(deletion, Result.class);
-    return UnlockResponse.newBuilder().setHeader(ids.header(done.revision())).build();
+    return all.execute(deletion, Result.class)
+        .thenApply(it -> UnlockResponse.newBuilder().setHeader(ids.header(it.revision())).build());
   }
 
-  private CampaignResponse campaign(Caller caller, CampaignRequest request)
-      throws InterruptedException {
-    Candidates candidates = new Candidates(store, caller, request.getName());
+  private CompletableFuture<CampaignResponse> campaign(Candidates all, CampaignRequest request) {
     Bytes value = bytes(request.getValue());
-    Candidates.Entry entry = candidates.enter(request.getLease(), value);
-    Candidates.Candidate own = entry.candidate();
-    if (!entry.value().equals(value)) {
-      var _ = candidates.announce(own, value, NOT_LEADER);
-    }
-    var _ = candidates.awaitVictory(own, NOT_LEADER);
-    return CampaignResponse.newBuilder()
-        .setHeader(ids.header(entry.revision()))
-        .setLeader(
-            LeaderKey.newBuilder()
-                .setName(request.getName())
-                .setKey(StoreReplies.bytes(own.key()))
-                .setRev(own.revision())
-                .setLease(own.lease()))
-        .build();
+    return all.enter(request.getLease(), value)
+        .thenCompose(
+            entry -> {
+              Candidates.Candidate own = entry.candidate();
+              LeaderKey.Builder key =
+                  LeaderKey.newBuilder()
+                      .setName(request.getName())
+                      .setKey(StoreReplies.bytes(own.key()))
+                      .setRev(own.revision())
+                      .setLease(own.lease());
+              var reply = CampaignResponse.newBuilder().setLeader(key);
+              CompletableFuture<Long> announced =
+                  entry.value().equals(value)
+                      ? CompletableFuture.completedFuture(0L)
+                      : all.announce(own, value, NOT_LEADER);
+              return announced
+                  .thenCompose(_ -> all.victory(own, NOT_LEADER))
+                  .thenApply(_ -> reply.setHeader(ids.header(entry.revision())).build());
+            });
   }
 
-  private ProclaimResponse proclaim(Caller caller, ProclaimRequest request)
-      throws InterruptedException {
+  private CompletableFuture<ProclaimResponse> proclaim(Candidates all, ProclaimRequest request) {
     Candidates.Candidate leader = candidate(request.hasLeader(), request.getLeader());
-    long revision =
-        new Candidates(store, caller, request.getLeader().getName())
-            .announce(leader, bytes(request.getValue()), NOT_LEADER);
-    return ProclaimResponse.newBuilder().setHeader(ids.header(revision)).build();
+    return all.announce(leader, bytes(request.getValue()), NOT_LEADER)
+        .thenApply(at -> ProclaimResponse.newBuilder().setHeader(ids.header(at)).build());
   }
 
-  private ResignResponse resign(Caller caller, ResignRequest request) throws InterruptedException {
-    Candidates.Candidate leader = candidate(request.hasLeader(), request.getLeader());
-    long revision = new Candidates(store, caller, request.getLeader().getName()).leave(leader);
-    return ResignResponse.newBuilder().setHeader(ids.header(revision)).build();
+  private CompletableFuture<ResignResponse> resign(Candidates all, ResignRequest request) {
+    return all.leave(candidate(request.hasLeader(), request.getLeader()))
+        .thenApply(it -> ResignResponse.newBuilder().setHeader(ids.header(it.revision())).build());
   }
 
   private static Candidates.Candidate candidate(boolean isGiven, LeaderKey key) {
     if (!isGiven) {
-      throw Candidates.error("\"leader\" field must be provided");
+      throw Status.UNKNOWN
+          .withDescription("\"leader\" field must be provided")
+          .asRuntimeException();
     }
     return new Candidates.Candidate(bytes(key.getKey()), key.getRev(), key.getLease());
   }
 
-  private LeaderResponse leader(Caller caller, LeaderRequest request) throws InterruptedException {
-    Result.Range oldest = new Candidates(store, caller, request.getName()).oldest();
-    if (oldest.pairs().isEmpty()) {
-      throw Candidates.error("election: no leader");
-    }
-    return leaderAt(oldest.revision(), oldest.pairs().getFirst());
+  private CompletableFuture<LeaderResponse> leader(Candidates all, LeaderRequest request) {
+    return all.oldest()
+        .thenApply(
+            oldest -> {
+              if (oldest.pairs().isEmpty()) {
+                throw Candidates.error("election: no leader");
+              }
+              return leaderAt(oldest.revision(), oldest.pairs().getFirst());
+            });
   }
 
   private LeaderResponse leaderAt(long revision, KeyValue pair) {
@@ -154,22 +180,19 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
 
   /// Sends each reply once the client has read the earlier ones.
   private RequestStream<LeaderRequest> observe(Caller caller, ReplyStream<LeaderResponse> client) {
-    admission.checkVoter(caller);
+    caller.entrance().requireVoter(node.status());
     Semaphore ready = new Semaphore(0);
     Replies replies =
         (revision, pair) -> {
           while (!client.isReady()) {
             ready.acquire();
           }
-          Admission.checkRead(caller.current(), KeyRange.key(pair.key()));
+          caller.current().requireRead(KeyRange.key(pair.key()));
           client.send(leaderAt(revision, pair));
         };
     return RpcMethod.single(
         client,
-        request ->
-            start(
-                caller,
-                () -> reportLeaders(new Candidates(store, caller, request.getName()), replies)),
+        it -> call(caller, it.getName(), all -> Blocking.start(() -> report(all, replies))),
         ready::release);
   }
 
@@ -177,18 +200,27 @@ public record ElectionMethods(StoreService store, Admission admission, EtcdIds i
     void send(long revision, KeyValue leader) throws InterruptedException;
   }
 
-  /// Ends only by an exception.
-  private static LeaderResponse reportLeaders(Candidates candidates, Replies replies)
-      throws InterruptedException {
+  /// Reports each leader and its values. Ends only by an exception.
+  private LeaderResponse report(Candidates all, Replies replies) throws InterruptedException {
     while (true) {
-      Result.Range oldest = candidates.oldest();
-      if (oldest.pairs().isEmpty()) {
-        candidates.awaitChange(oldest.revision());
-      } else {
-        KeyValue leader = oldest.pairs().getFirst();
-        replies.send(oldest.revision(), leader);
-        candidates.reportValues(
-            leader.key(), oldest.revision(), pair -> replies.send(pair.modRevision(), pair));
+      Result.Range oldest = Blocking.await(all.awaitOldest());
+      KeyValue leader = oldest.pairs().getFirst();
+      replies.send(oldest.revision(), leader);
+      reportValues(leader.key(), oldest.revision() + 1, replies);
+    }
+  }
+
+  /// Returns when the key is deleted, or may be.
+  private void reportValues(Bytes key, long from, Replies replies) throws InterruptedException {
+    try (KeyEventReader reader = store.watches().reader(KeyRange.key(key), from)) {
+      List<KeyChange> events;
+      while (!(events = Blocking.await(reader.events())).isEmpty()) {
+        for (KeyChange event : events) {
+          if (event.pair().isDeletion()) {
+            return;
+          }
+          replies.send(event.revision(), event.pair());
+        }
       }
     }
   }

@@ -22,7 +22,6 @@ import io.raftctl.proto.etcd.MoveLeaderResponse;
 import io.raftctl.proto.etcd.StatusResponse;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.RpcMethod;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
@@ -54,7 +53,7 @@ public record MaintenanceMethods(
             MaintenanceGrpc.getDefragmentMethod(),
             READ,
             (caller, _) -> {
-              Admission.checkRootIfUser(caller);
+              caller.permissions().requireRootIfUser();
               return completedFuture(DefragmentResponse.getDefaultInstance());
             }),
         RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (caller, _) -> hash(caller)),
@@ -147,7 +146,7 @@ public record MaintenanceMethods(
   }
 
   private HashResponse hash(Caller caller) throws StoreException {
-    Admission.checkRootIfUser(caller);
+    caller.permissions().requireRootIfUser();
     KeySpace keys = store.localKeys();
     return HashResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
@@ -156,7 +155,7 @@ public record MaintenanceMethods(
   }
 
   private HashKVResponse hashKeys(Caller caller, HashKVRequest request) throws StoreException {
-    Admission.checkRootIfUser(caller);
+    caller.permissions().requireRootIfUser();
     KeySpace keys = store.localKeys();
     return HashKVResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))

@@ -1,6 +1,7 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
+import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
@@ -77,12 +78,12 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
           List.of(
               reply(id, revision)
                   .setCanceled(true)
-                  .setCancelReason(text(WatchReply.Reason.DENIED))
+                  .setCancelReason(GrpcProblems.cancelReason(Refusal.PERMISSION_DENIED))
                   .build());
       case WatchReply.Compacted(long id, long oldest) -> // As in etcd, -1 stands for 0.
           List.of(
               reply(id, 0).setCanceled(true).setCompactRevision(oldest == 0 ? -1 : oldest).build());
-      case WatchReply.Refused(long revision, WatchReply.Reason reason) ->
+      case WatchReply.Refused(long revision, Problem reason) ->
           List.of(
               reply(WatchReply.NO_WATCH, revision)
                   .setCreated(true)
@@ -92,16 +93,9 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
     };
   }
 
-  private static String text(WatchReply.Reason reason) {
-    return switch (reason) {
-      case DENIED -> GrpcProblems.cancelReason(Refusal.PERMISSION_DENIED);
-      case INVALID_LOGIN -> GrpcProblems.cancelReason(Refusal.INVALID_LOGIN);
-      case NO_USER -> GrpcProblems.cancelReason(Refusal.USER_EMPTY);
-      case NO_MEMORY ->
-          "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch";
-      case EMPTY_RANGE -> "mvcc: watcher range is empty";
-      case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
-    };
+  private static String text(Problem reason) {
+    Refusal known = reason.refusal();
+    return known == null ? reason.message() : GrpcProblems.cancelReason(known);
   }
 
   private List<Object> fragments(WatchReply.Events events, @Nullable EncodedEvents encoded) {

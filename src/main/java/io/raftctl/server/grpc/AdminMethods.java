@@ -13,6 +13,7 @@ import io.raftctl.proto.v1.FaultsReply;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.proto.v1.RepliesRequest;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.MemberRequest;
@@ -50,15 +51,16 @@ public record AdminMethods(ServedNode served, MemberService members) {
 
   private ChangeMembersReply changeMembers(Caller caller, ChangeMembersRequest request)
       throws InterruptedException {
-    members.changeThroughAnyNode(
-        request.getCluster(),
+    MemberRequest change =
         MemberRequest.of(
             request.getAddMap(),
             request.getPromoteList(),
             request.getRemoveList(),
-            request.getVote()),
-        request.getIncarnation(),
-        request.getPassedOn());
+            request.getVote());
+    var _ =
+        Blocking.await(
+            members.changeThroughAnyNode(
+                request.getCluster(), change, request.getIncarnation(), request.getPassedOn()));
     return ChangeMembersReply.getDefaultInstance();
   }
 

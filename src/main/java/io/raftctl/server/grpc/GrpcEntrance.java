@@ -104,8 +104,7 @@ public record GrpcEntrance(
         requirement.add(replies);
       }
       call.request(1);
-      return new Listener<>(
-          requests, replies, request -> method.logAct(access, client, caller, request));
+      return new Listener<>(requests, replies, request -> method.logAct(report, request));
     } catch (RuntimeException refusal) {
       replies.end(refusal);
       return new ServerCall.Listener<>() {};

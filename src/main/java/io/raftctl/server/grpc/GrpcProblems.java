@@ -89,11 +89,8 @@ public final class GrpcProblems {
     }
     Metadata trailers = error.getTrailers();
     byte[] hint = trailers == null ? null : trailers.get(HINT);
-    // The relay and nodes of earlier releases send only the line.
     Problem problem =
-        hint == null
-            ? Problem.of(ErrorCode.of(code), line)
-            : Problem.of(ErrorCode.of(code), line, new String(hint, UTF_8));
+        Problem.received(ErrorCode.of(code), line, hint == null ? null : new String(hint, UTF_8));
     Refusal refusal = Refusal.find(problem.message());
     return new RequestException(
         refusal == null ? problem : problem.knownAs(refusal, refusal.text()));

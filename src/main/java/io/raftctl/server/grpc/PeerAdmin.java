@@ -30,6 +30,7 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +119,7 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     RepliesRequest request =
         RepliesRequest.newBuilder().setFirstIndex(first).setCountMax(countMax).build();
     try {
-      return ask(node, AdminGrpc.getRepliesMethod(), request, STATUS_MAX, true);
+      return ask(node, AdminGrpc.getRepliesMethod(), request, STATUS_MAX);
     } catch (RequestException unreachable) {
       return null;
     }
@@ -132,8 +133,8 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     UnblockRequest unblock = UnblockRequest.newBuilder().setFrom(from).setTo(to).build();
     FaultsReply now =
         cuts
-            ? ask(node, AdminGrpc.getBlockMethod(), block, CHANGE_MAX, true)
-            : ask(node, AdminGrpc.getUnblockMethod(), unblock, CHANGE_MAX, true);
+            ? ask(node, AdminGrpc.getBlockMethod(), block, CHANGE_MAX)
+            : ask(node, AdminGrpc.getUnblockMethod(), unblock, CHANGE_MAX);
     return new BlockedLinks(now.getBlocked(), now.getBlockedLinksList(), now.getUndroppedList());
   }
 
@@ -149,11 +150,11 @@ public final class PeerAdmin implements Peers, AutoCloseable {
             .setVote(true)
             .setIncarnation(incarnation)
             .build();
-    var _ = ask("a member", member, AdminGrpc.getChangeMembersMethod(), request, MEMBERS_MAX, true);
+    var _ = ask("a member", member, AdminGrpc.getChangeMembersMethod(), request, MEMBERS_MAX);
   }
 
   @Override
-  public void changeMembers(NodeId leader, MemberRequest change, long incarnation) {
+  public CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation) {
     ChangeMembersRequest.Builder request =
         ChangeMembersRequest.newBuilder()
             .setCluster(served.cluster())
@@ -164,39 +165,41 @@ public final class PeerAdmin implements Peers, AutoCloseable {
             .setPassedOn(true);
     change.add().forEach((node, address) -> request.putAdd(node.value(), address.toString()));
     // The leader would refuse a repetition while it still works on the first attempt.
-    var _ = ask(leader, AdminGrpc.getChangeMembersMethod(), request.build(), MEMBERS_MAX, false);
+    var method = AdminGrpc.getChangeMembersMethod();
+    return send(
+        "node " + leader,
+        served.requireAddress(leader),
+        method,
+        request.build(),
+        MEMBERS_MAX,
+        false);
+  }
+
+  private <Q, A> A ask(NodeId node, MethodDescriptor<Q, A> method, Q request, Duration atMost) {
+    return ask("node " + node, served.requireAddress(node), method, request, atMost);
   }
 
   private <Q, A> A ask(
-      NodeId node,
-      MethodDescriptor<Q, A> method,
-      Q request,
-      Duration atMost,
-      boolean isRepeatable) {
-    return ask("node " + node, served.requireAddress(node), method, request, atMost, isRepeatable);
+      String node, Address address, MethodDescriptor<Q, A> method, Q request, Duration atMost) {
+    try {
+      return Blocking.await(send(node, address, method, request, atMost, true));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unanswered(node, address, "this node is stopping");
+    }
   }
 
   /// @param isRepeatable whether the request may safely arrive twice
-  private <Q, A> A ask(
+  private <Q, A> CompletableFuture<A> send(
       String node,
       Address address,
       MethodDescriptor<Q, A> method,
       Q request,
       Duration atMost,
       boolean isRepeatable) {
-    try {
-      return Blocking.await(
-          channels
-              .call(
-                  address, method, request, CallHeaders.ofNode(served.node()), atMost, isRepeatable)
-              .exceptionally(
-                  failure -> {
-                    throw problem(node, address, failure);
-                  }));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw unanswered(node, address, "this node is stopping");
-    }
+    return channels
+        .call(address, method, request, CallHeaders.ofNode(served.node()), atMost, isRepeatable)
+        .exceptionallyCompose(no -> CompletableFuture.failedFuture(problem(node, address, no)));
   }
 
   private static RuntimeException problem(String node, Address address, Throwable failure) {

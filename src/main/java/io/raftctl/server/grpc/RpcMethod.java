@@ -141,11 +141,11 @@ public record RpcMethod<Q, A>(
   }
 
   /// Logs a call if it is an act of an operator.
-  public void logAct(AccessControl access, Credentials client, Caller caller, Q request) {
-    if (role != null && AccessControl.isAct(role) && request instanceof MessageOrBuilder message) {
+  public void logAct(RequestReports.Running report, Q request) {
+    if (role != null && role.isAct() && request instanceof MessageOrBuilder message) {
       // The printer escapes line breaks and other control characters.
       String details = TextFormat.printer().emittingSingleLine(true).printToString(message);
-      access.logAct(client, caller.permissions(), name(), details);
+      report.logAct(name(), details.strip());
     }
   }
 }

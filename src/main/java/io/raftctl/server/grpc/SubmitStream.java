@@ -16,7 +16,6 @@ import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.LazyMessage;
-import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
 import io.raftctl.service.Limits;
@@ -133,7 +132,7 @@ final class SubmitStream implements RequestStream<CommandBatch> {
       caller = caller.current();
       if (!caller.permissions().allow(ClientRole.WRITE)
           && !batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly)) {
-        AccessControl.requireRole(caller.permissions(), ClientRole.WRITE); // This ends the stream.
+        caller.permissions().require(ClientRole.WRITE); // This ends the stream.
       }
       memory = takeMemory(batch);
     } catch (RequestException e) {

@@ -1,13 +1,13 @@
 package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
+import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.server.NodeSettings;
-import io.raftctl.service.NodeGate;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.transport.MemberAddresses;
 import io.raftctl.transport.grpc.ClusterCheck;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// not members. All nodes refuse a removed node, and a member that came back without its disk.
 public final class KnownMembers implements ClusterCheck {
   private final NodeId self;
-  private final NodeGate gate;
+  private final Node local;
   private final SortedMap<NodeId, Address> settings;
   private final SortedMap<NodeId, Address> members;
   private volatile @Nullable GrpcTransport transport;
@@ -50,9 +50,9 @@ public final class KnownMembers implements ClusterCheck {
   /// whether the member has this incarnation.
   private final SortedMap<NodeId, Long> reportedIncarnations = new ConcurrentSkipListMap<>();
 
-  public KnownMembers(NodeSettings settings, NodeGate gate) {
+  public KnownMembers(NodeSettings settings, Node local) {
     this.self = settings.id();
-    this.gate = gate;
+    this.local = local;
     this.settings = settings.members();
     this.members = new ConcurrentSkipListMap<>(this.settings);
   }
@@ -129,7 +129,7 @@ public final class KnownMembers implements ClusterCheck {
     moved.clear(); // Members that have moved report it again.
     GrpcTransport connected = transport;
     if (connected != null) {
-      NodeId leader = gate.status().leader();
+      NodeId leader = local.status().leader();
       if (leader != null && !now.containsKey(leader)) {
         connected.keep(leader); // It needs this node's acceptance to commit its own removal.
       }
@@ -151,7 +151,7 @@ public final class KnownMembers implements ClusterCheck {
       return new Refusal(false, "its certificate is that of " + caller);
     }
     reached = true;
-    NodeStatus status = gate.status();
+    NodeStatus status = local.status();
     // Only a committed entry excludes a node, because an uncommitted one may be removed from the
     // log.
     if (status.committedMembers().hasOtherIncarnation(node, incarnation)) {
@@ -217,7 +217,7 @@ public final class KnownMembers implements ClusterCheck {
   /// Called when a member asks for its address to be entered in the log. This node uses the new
   /// address at once: otherwise the cluster may be unable to commit the entry.
   public void introduced(NodeId member, Address address) {
-    if (!member.equals(self) && gate.status().members().contains(member)) {
+    if (!member.equals(self) && local.status().members().contains(member)) {
       answerAt(member, members.get(member), address);
     }
   }

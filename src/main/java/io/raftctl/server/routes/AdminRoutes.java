@@ -54,10 +54,10 @@ public record AdminRoutes(
   public RouteResponse changeMembers(RouteRequest request, Caller caller)
       throws InterruptedException {
     JsonRequest json = request.json("add", "promote", "remove", "vote", "timeoutMillis");
-    members.change(
+    MemberRequest change =
         MemberRequest.of(
-            json.pairs("add"), json.words("promote"), json.words("remove"), json.flag("vote")),
-        json.timeout());
+            json.pairs("add"), json.words("promote"), json.words("remove"), json.flag("vote"));
+    Blocking.await(members.change(change, json.timeout()));
     return ok(members.list().json());
   }
 

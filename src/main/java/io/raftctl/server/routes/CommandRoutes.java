@@ -44,7 +44,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
     Duration timeout = json.timeout();
     String node = request.query().getOrDefault("node", served.id().value());
     if (!node.equals(served.id().value())) {
-      commands.check(caller, command);
+      commands.admission().admit(caller, command);
       if (!NodeId.isLegal(node)) {
         throw RequestException.noNode(node, served.members().keySet());
       }

@@ -22,6 +22,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /// The changes of keys as Server-Sent Events, for plain HTTP.
 ///
@@ -70,7 +71,10 @@ record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteR
       target.write(": from revision %d\nid: %d\n\n".formatted(from, sent).getBytes(UTF_8));
       long sentNanos = System.nanoTime();
       while (!Thread.currentThread().isInterrupted()) {
-        KeyWatch.Batch batch = reader.next(PAUSE_MAX);
+        var _ =
+            Blocking.await(
+                reader.due().completeOnTimeout(false, PAUSE_MAX.toNanos(), TimeUnit.NANOSECONDS));
+        KeyWatch.Batch batch = reader.read();
         List<KeyChange> events = batch.events();
         if (batch.revision() > sent || System.nanoTime() - sentNanos >= PAUSE_MAX.toNanos()) {
           sent = events.isEmpty() ? batch.revision() : events.getLast().revision();

@@ -7,7 +7,6 @@ import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.ResponseBody;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
@@ -35,7 +34,7 @@ public record KeyRoutes(StoreService store) {
     boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
     requireKey(key, isPrefix);
     KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.key(key);
-    Runnable check = () -> Admission.checkRead(caller.current(), keys);
+    Runnable check = () -> caller.current().requireRead(keys);
     if (Boolean.TRUE.equals(request.flag("watch"))) {
       return KeyEvents.response(store, keys, request, caller).whileAllowed(check);
     }

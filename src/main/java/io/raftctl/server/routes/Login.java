@@ -10,7 +10,6 @@ import io.raftctl.server.http.RequestClient;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.Entrance;
@@ -62,7 +61,7 @@ public record Login(
   }
 
   private void admit(Credentials client) {
-    Admission.checkAllKeys(access.admit(client, ClientRole.READ, Entrance.RAFTCTL));
+    access.admit(client, ClientRole.READ, Entrance.RAFTCTL).requireAllKeys();
   }
 
   private RouteResponse form(RequestException refusal, String text) {

@@ -7,7 +7,6 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
-import io.raftctl.service.Admission;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.Permissions;
@@ -87,7 +86,7 @@ public final class Router implements Routes {
   /// A route that shows only some keys checks them itself.
   private static void checkKeys(Route route, Caller caller) {
     if (route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)) {
-      Admission.checkAllKeys(caller);
+      caller.requireAllKeys();
     }
   }
 
@@ -114,7 +113,7 @@ public final class Router implements Routes {
       return;
     }
     var _ =
-        call(route, request, caller)
+        call(route, request, caller, report)
             .thenApply(
                 answer -> {
                   Runnable check = () -> checkKeys(route, caller.current());
@@ -138,12 +137,12 @@ public final class Router implements Routes {
     return response;
   }
 
-  private CompletableFuture<RouteResponse> call(Route route, RouteRequest request, Caller caller) {
+  private CompletableFuture<RouteResponse> call(
+      Route route, RouteRequest request, Caller caller, RequestReports.Running report) {
     try {
       ClientRole role = route.role();
-      if (role != null && AccessControl.isAct(role)) {
-        access.logAct(
-            request.client(), caller.permissions(), request.route(), ActDetails.of(request));
+      if (role != null && role.isAct()) {
+        report.logAct(request.route(), ActDetails.of(request));
       }
       if (route.parameters() != null) {
         request.requireParameters(route.parameters());

@@ -7,6 +7,7 @@ import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
@@ -90,8 +91,8 @@ public record AdminService(ServedNode served, Peers peers) {
     if (target != null) {
       var _ = served.requireAddress(target);
     }
-    CompletableFuture<Answer> outcome = new CompletableFuture<>();
-    served.node().transfer(target, timeout, outcome::complete);
+    CompletableFuture<Answer> outcome =
+        served.node().request(new NodeRequest.Transfer(target), timeout);
     return outcome.thenApply(
         answer ->
             switch (answer) {
@@ -174,5 +175,10 @@ public record AdminService(ServedNode served, Peers peers) {
       }
       LockSupport.parkNanos(APPLIED_PAUSE.toNanos());
     }
+  }
+
+  /// Waits a second for [#awaitApplied], because the next request of a client may go to any node.
+  public void spread(long index) {
+    var _ = awaitApplied(index, System.nanoTime() + 1_000_000_000);
   }
 }

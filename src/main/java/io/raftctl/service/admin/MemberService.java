@@ -1,16 +1,19 @@
 package io.raftctl.service.admin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.service.Blocking;
+import io.raftctl.service.Background;
 import io.raftctl.service.Limits;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.Reply;
@@ -21,22 +24,29 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/// Lists and changes the members. Any thread may call. A change waits for its outcome.
+/// Lists and changes the members. Any thread may call. Only [#requireNoMove] waits, and the methods
+/// that call it for an operator.
 ///
+/// @param addresses the known addresses
 /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
 public record MemberService(
-    ServedNode served, Peers peers, BiConsumer<NodeId, Address> introduced) {
+    String cluster,
+    Node local,
+    Map<NodeId, Address> addresses,
+    Peers peers,
+    BiConsumer<NodeId, Address> introduced,
+    Background background) {
   /// The members by the last configuration in this node's log.
   public Members list() {
-    Configuration members = served.node().status().members();
+    Configuration members = local.status().members();
     List<Members.Member> all = new ArrayList<>();
     for (NodeId node : members.members()) {
-      Address address = served.addressOf(node);
+      Address address = addresses.get(node);
       all.add(
           new Members.Member(
               node.value(), address == null ? null : address.toString(), kind(members, node)));
     }
-    return new Members(served.cluster(), all, ServedNode.texts(members.removed()));
+    return new Members(cluster, all, ServedNode.texts(members.removed()));
   }
 
   private static Members.Kind kind(Configuration members, NodeId node) {
@@ -47,37 +57,37 @@ public record MemberService(
   }
 
   /// Changes the members, if this node leads.
-  public void change(MemberRequest requested, Duration timeout) throws InterruptedException {
+  public CompletableFuture<Void> change(MemberRequest requested, Duration timeout) {
     if (!requested.present()) {
       requireNoMove(requested);
     }
-    switch (attempt(requested, timeout)) {
-      case Answer.Done _ -> {}
-      case Answer.Indeterminate(String reason) ->
-          throw new RequestException(
-              ErrorCode.INDETERMINATE,
-              reason,
-              "check 'raftctl member ls', or repeat the change, which is safe");
-      case Answer failed -> throw RequestException.of(failed, served.members());
-    }
+    return attempt(requested, timeout)
+        .thenAccept(
+            outcome -> {
+              if (outcome instanceof Answer.Indeterminate(String reason)) {
+                String hint = "check 'raftctl member ls', or repeat the change, which is safe";
+                throw new RequestException(ErrorCode.INDETERMINATE, reason, hint);
+              }
+              if (!(outcome instanceof Answer.Done)) {
+                throw RequestException.of(outcome, addresses);
+              }
+            });
   }
 
   /// Changes the members for a node that joins or has moved, which may ask any member.
   ///
-  /// @param cluster the name of the sender's cluster
+  /// @param named the name of the sender's cluster
   /// @param incarnation that of the sender's data directory; 0 if an operator sends the request
   /// @param isPassedOn whether another node has passed the request on
-  public void changeThroughAnyNode(
-      String cluster, MemberRequest change, long incarnation, boolean isPassedOn)
-      throws InterruptedException {
-    if (!cluster.equals(served.cluster())) {
+  public CompletableFuture<?> changeThroughAnyNode(
+      String named, MemberRequest change, long incarnation, boolean isPassedOn) {
+    NodeStatus now = local.status();
+    if (!named.equals(cluster)) {
       throw new RequestException(
           ErrorCode.DENIED,
-          "node %s belongs to cluster '%s', not to '%s'"
-              .formatted(served.id(), served.cluster(), cluster),
-          "use --cluster " + served.cluster() + " to join it");
+          "node %s belongs to cluster '%s', not to '%s'".formatted(now.id(), cluster, named),
+          "use --cluster " + cluster + " to join it");
     }
-    NodeStatus now = served.node().status();
     for (Map.Entry<NodeId, Address> added : change.add().entrySet()) {
       NodeId node = added.getKey();
       // A node with a member's id and another data directory cannot change the member's address,
@@ -96,75 +106,80 @@ public record MemberService(
     NodeId leader = now.leader();
     // This node has no address of a leader that is being removed. It then answers "not leader",
     // and the sender tries again.
-    if (leader != null && !now.leads() && !isPassedOn && served.addressOf(leader) != null) {
-      peers.changeMembers(leader, change, incarnation);
-    } else {
-      change(incarnation == 0 ? change : change.sentByTheNodes(), Limits.TIMEOUT_DEFAULT);
+    if (leader != null && !now.leads() && !isPassedOn && addresses.get(leader) != null) {
+      return peers.changeMembers(leader, change, incarnation);
     }
+    return change(incarnation == 0 ? change : change.sentByTheNodes(), Limits.TIMEOUT_DEFAULT);
   }
 
   /// Refuses new addresses for members that run. A running node enters its own address in the log
   /// again, so the change would not last. Only the leader checks it, because any other node refuses
   /// the change anyway.
   public void requireNoMove(MemberRequest request) {
-    if (!served.node().status().leads()) {
+    if (!local.status().leads()) {
       return;
     }
-    request
-        .add()
-        .forEach(
-            (node, wanted) -> {
-              // A node without a host in its address takes the address that the log gets.
-              Address known = served.addressOf(node);
-              if (known != null && !known.isAnyHost() && isNew(wanted) && isRunning(node)) {
-                throw new RequestException(
-                    ErrorCode.DENIED,
-                    "node %s runs at %s, and a running node keeps its address"
-                        .formatted(node, known),
-                    "to move it, restart it with --listen " + wanted);
-              }
-            });
+    for (Map.Entry<NodeId, Address> added : request.add().entrySet()) {
+      NodeId node = added.getKey();
+      Address wanted = added.getValue();
+      // A node without a host in its address takes the address that the log gets.
+      Address known = addresses.get(node);
+      if (known != null && !known.isAnyHost() && isNew(wanted) && isRunning(node)) {
+        throw new RequestException(
+            ErrorCode.DENIED,
+            "node %s runs at %s, and a running node keeps its address".formatted(node, known),
+            "to move it, restart it with --listen " + wanted);
+      }
+    }
   }
 
   /// Whether no member has the address. If one has it, the request changes nothing or is refused.
   private boolean isNew(Address wanted) {
-    return !wanted.isAnyHost() && served.members().values().stream().noneMatch(wanted::isSameAs);
+    return !wanted.isAnyHost() && addresses.values().stream().noneMatch(wanted::isSameAs);
   }
 
   private boolean isRunning(NodeId node) {
-    return node.equals(served.id()) || peers.status(node).report() != null;
+    return node.equals(local.status().id()) || peers.status(node).report() != null;
   }
 
   /// Proposes a change without [#requireNoMove], and returns the node's answer.
-  public Answer attempt(MemberRequest requested, Duration timeout) throws InterruptedException {
-    Node node = served.node();
-    NodeStatus now = node.status();
+  public CompletableFuture<Answer> attempt(MemberRequest requested, Duration timeout) {
+    NodeStatus now = local.status();
     if (!now.leads()) {
-      return new Answer.NotLeader(now.leader());
+      return completedFuture(new Answer.NotLeader(now.leader()));
     }
-    MembershipChange change = requested.from(now.members(), served.members());
+    MembershipChange change = requested.from(now.members(), addresses);
     if (change == null) {
       // The log already has the requested members. An entry that is not committed may still go.
-      return isSettled(now)
-          ? new Answer.Done(new EntryId(now.term(), now.commitIndex()), Reply.ok(""))
-          : new Answer.Unavailable("another change of the members is in progress");
+      return completedFuture(
+          isSettled(now)
+              ? new Answer.Done(new EntryId(now.term(), now.commitIndex()), Reply.ok(""))
+              : new Answer.Unavailable("another change of the members is in progress"));
     }
-    long deadline = System.nanoTime() + timeout.toNanos();
-    CompletableFuture<Answer> first = new CompletableFuture<>();
-    node.change(now.members(), change, timeout, first::complete);
-    Answer outcome = Blocking.await(first);
-    NodeStatus after = node.status();
-    if (!(outcome instanceof Answer.Done)
-        || !(after.members().joint() || after.committedMembers().joint())) {
-      return outcome;
+    long deadline = background.nanos() + timeout.toNanos();
+
+    return local
+        .request(new NodeRequest.ChangeMembers(now.members(), change), timeout)
+        .thenComposeAsync(
+            outcome ->
+                outcome instanceof Answer.Done
+                    ? ended(outcome, deadline)
+                    : completedFuture(outcome),
+            background::soon);
+  }
+
+  /// A change of several voters takes two entries. The first one decides the change, and the second
+  /// one, which the leader adds, ends it. A former leader cannot know the outcome.
+  private CompletableFuture<Answer> ended(Answer done, long deadlineNanos) {
+    NodeStatus after = local.status();
+    if (!after.members().joint() && !after.committedMembers().joint()) {
+      return completedFuture(done);
     }
-    // A change of several voters takes two entries. The first one decides the change, and the
-    // second one, which the leader adds, ends it. A former leader cannot know the outcome.
-    served.watch().await(() -> isSettled(node.status()) || !node.status().leads(), deadline);
-    return isSettled(node.status())
-        ? outcome
-        : new Answer.Indeterminate(
-            "the change of the voters is committed, but its last step did not end in time");
+    CompletableFuture<NodeStatus> end = local.when(now -> isSettled(now) || !now.leads());
+    Duration left = Duration.ofNanos(Math.max(0, deadlineNanos - background.nanos()));
+    background.brieflyAfter(left, () -> end.complete(local.status()));
+    String late = "the change of the voters is committed, but its last step did not end in time";
+    return end.thenApply(now -> isSettled(now) ? done : new Answer.Indeterminate(late));
   }
 
   private static boolean isSettled(NodeStatus now) {

@@ -4,6 +4,7 @@ import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.NodeReport;
 import io.raftctl.raft.NodeId;
 import io.raftctl.transport.Link;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Sends requests of operators to other nodes, and waits for their answers. Links that are cut
@@ -26,8 +27,8 @@ public interface Peers {
   /// @param link one direction, or null for all links
   BlockedLinks changeLinks(NodeId node, @Nullable Link link, boolean cuts);
 
-  /// Passes a change of the members on to the leader.
+  /// Passes a change of the members on to the leader, without waiting.
   ///
   /// @param incarnation as in [MemberService#changeThroughAnyNode]
-  void changeMembers(NodeId leader, MemberRequest change, long incarnation);
+  CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation);
 }

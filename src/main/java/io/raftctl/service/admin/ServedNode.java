@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param members the addresses of all nodes of the cluster, this one included
 /// @param traffic has the round-trip times to the peers
-/// @param watch is woken when the members or their roles change
 /// @param program the program that is the state machine, or null for the built-in one
 /// @param store the built-in state machine, if it is the one of this node
 /// @param attributes the name and URLs of this node, as clients of etcd see them
@@ -37,7 +36,6 @@ public record ServedNode(
     Node node,
     FaultControl faults,
     MessageCounts traffic,
-    MembersWatch watch,
     @Nullable ExecMachine program,
     @Nullable KeyValueStore store,
     Supplier<MemberAttributes> attributes,

@@ -7,7 +7,6 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
-import io.raftctl.service.AccessControl;
 import io.raftctl.service.Background;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
@@ -36,7 +35,7 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
         EXPIRY_INTERVAL,
         () -> {
           if (!served.node().access().all().isEmpty() && served.node().status().leads()) {
-            background.after(Duration.ZERO, () -> removeExpired(clockMillis.getAsLong()));
+            background.soon(() -> removeExpired(clockMillis.getAsLong()));
           }
         });
   }
@@ -90,7 +89,7 @@ public record TokenService(ServedNode served, CommandService commands, AdminServ
     if (token.prefix().isEmpty()) {
       return;
     }
-    if (AccessControl.isAct(role)) {
+    if (role.isAct()) {
       throw new RequestException(
           ErrorCode.INVALID,
           "the role '" + role.text() + "' concerns all keys, so the token cannot have a prefix",

@@ -8,7 +8,6 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
-import io.raftctl.service.AccessControl;
 import io.raftctl.service.Background;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
@@ -23,47 +22,49 @@ import io.raftctl.statemachine.access.UserTable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /// Serves the users and roles of etcd's Auth, on any node. Any thread may call.
 public final class UserService {
-  /// A change waits so long for the other nodes, because the next request of its client may go to
-  /// any of them.
-  private static final Duration SPREAD_MAX = Duration.ofSeconds(1);
 
   private static final Duration KEY_INTERVAL = Duration.ofMillis(200);
 
   private final Node node;
   private final CommandService commands;
-  private final AdminService admin;
+  private final LongConsumer spread;
+  private final Background background;
   private final LeaderForwarder leader;
   private final Logins logins;
   private final Consumer<String> log;
   private final PasswordChecks passwords = new PasswordChecks();
 
+  /// @param spread waits a moment for all nodes to apply an entry
   /// @param log takes a line for each change that a client requests
   public UserService(
       CommandService commands,
-      AdminService admin,
+      LongConsumer spread,
       LeaderForwarder leader,
       Logins logins,
+      Background background,
       Consumer<String> log) {
     this.log = log;
     this.node = commands.node();
     this.commands = commands;
-    this.admin = admin;
+    this.spread = spread;
+    this.background = background;
     this.leader = leader;
     this.logins = logins;
   }
 
   /// Lets this node write the key of logins whenever it leads a restored cluster that lacks one.
-  public void start(Background background) {
+  public void start() {
     background.every(
         KEY_INTERVAL,
         () -> {
           UserTable users = node.access().users();
           if (users.lacksLoginKey() && node.status().leads()) {
-            UserChange key = new UserChange(UserChange.Kind.AUTH_KEY, "", newLoginKey());
+            UserChange key = new UserChange(UserChange.Kind.AUTH_KEY, "").withSecret(newLoginKey());
             commands.submit(Caller.NODE, key, _ -> {});
           }
         });
@@ -85,7 +86,7 @@ public final class UserService {
     return leader.read(
         caller,
         (timeout, users, failed) ->
-            node.state(timeout, _ -> users.complete(node.access().users()), failed),
+            node.confirm(timeout, () -> users.complete(node.access().users()), failed),
         null);
   }
 
@@ -141,7 +142,7 @@ public final class UserService {
   /// A new user may get every permission, so only a client that has them all may make one.
   public static void requireRoot(Caller caller) {
     for (ClientRole role : ClientRole.values()) {
-      AccessControl.requireRole(caller.permissions(), role);
+      caller.permissions().require(role);
     }
   }
 
@@ -169,7 +170,7 @@ public final class UserService {
               change,
               answer -> {
                 if (answer instanceof Answer.Done done) {
-                  Thread.startVirtualThread(() -> finish(done, reply, result));
+                  background.soon(() -> finish(done, reply, result));
                 } else {
                   failed.accept(answer);
                 }
@@ -189,7 +190,7 @@ public final class UserService {
 
   private <A> void finish(Answer.Done done, Supplier<A> reply, CompletableFuture<A> result) {
     if (done.reply().ok()) {
-      var _ = admin.awaitApplied(done.id().index(), System.nanoTime() + SPREAD_MAX.toNanos());
+      spread.accept(done.id().index());
       result.complete(reply.get());
     } else {
       result.completeExceptionally(

@@ -2,6 +2,7 @@ package io.raftctl.service.store;
 
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.service.CommandService;
 import io.raftctl.statemachine.Reply;
@@ -46,8 +47,8 @@ public record ReplicatedStore(Node node, KeyValueStore local, CommandService com
       failed.accept(withoutRevisions());
       return;
     }
-    node.submit(
-        new SessionCommand.Plain(commands.newId(), command),
+    node.request(
+        new NodeRequest.Submit(new SessionCommand.Plain(commands.newId(), command)),
         timeout,
         outcome -> {
           if (outcome instanceof Answer.Done(_, Reply reply)) {
@@ -61,9 +62,9 @@ public record ReplicatedStore(Node node, KeyValueStore local, CommandService com
   @Override
   public void read(
       Duration timeout, Consumer<? super KeySpace> done, Consumer<? super Answer> failed) {
-    node.state(
+    node.confirm(
         timeout,
-        _ -> {
+        () -> {
           KeySpace keys = local.keySpace();
           if (keys == null) {
             failed.accept(withoutRevisions());

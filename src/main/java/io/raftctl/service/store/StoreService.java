@@ -4,6 +4,7 @@ import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -21,7 +22,6 @@ import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.RequestFormat;
 import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
 import java.time.Duration;
@@ -59,26 +59,23 @@ public final class StoreService implements AutoCloseable {
   private final WatchService watches;
 
   public StoreService(
-      Node node,
       KeyValueStore keys,
-      Admission admission,
       CommandService commands,
       LeaderForwarder leader,
       LeaderLink link,
       Background background) {
-    this.node = node;
+    this.node = commands.node();
     this.store = new ReplicatedStore(node, keys, commands);
-    this.admission = admission;
+    this.admission = commands.admission();
     this.commands = commands;
     this.leader = leader;
     this.link = link;
     this.background = background;
     this.briefly = task -> background.brieflyAfter(Duration.ZERO, task);
-    this.atLength = task -> background.after(Duration.ZERO, task);
+    this.atLength = background::soon;
     this.leases = new LeaseService(store, admission, leader, link, background);
     this.watches =
-        new WatchService(
-            store, admission, () -> new WatchStarts(this::newestRevision, leader), background);
+        new WatchService(store, () -> new WatchStarts(this::newestRevision, leader), background);
   }
 
   /// Begins the node's own work: it ends leases, compacts the history, and reports progress.
@@ -136,10 +133,9 @@ public final class StoreService implements AutoCloseable {
   public <R extends Result> CompletableFuture<R> execute(
       Caller caller, Request request, Class<R> type) {
     try {
-      admission.checkRequest(caller, request);
-      return Admission.isReadOnly(request)
-          ? read(caller, request, type)
-          : write(caller, withLeaseId(request), type);
+      Request complete = withLeaseId(request);
+      byte[] command = admission.admit(caller, complete);
+      return command == null ? read(caller, request, type) : write(caller, complete, command, type);
     } catch (RequestException refusal) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -152,8 +148,7 @@ public final class StoreService implements AutoCloseable {
     if (keys == null) {
       return execute(caller, request, type);
     }
-    return CompletableFuture.runAsync(
-            () -> admission.checkRequest(caller, request), executorFor(request))
+    return CompletableFuture.runAsync(() -> admission.admit(caller, request), executorFor(request))
         .thenCompose(_ -> selectWithMemory(caller, keys, request, type));
   }
 
@@ -225,9 +220,7 @@ public final class StoreService implements AutoCloseable {
   }
 
   private <R extends Result> CompletableFuture<R> write(
-      Caller caller, Request request, Class<R> type) {
-    byte[] command = RequestFormat.encode(request);
-    admission.checkSize(caller, command);
+      Caller caller, Request request, byte[] command, Class<R> type) {
     return leader.write(
         caller,
         (timeout, result, failed) -> {
@@ -254,9 +247,8 @@ public final class StoreService implements AutoCloseable {
     if (outcome instanceof Answer.Done(_, Reply reply)) {
       applied.accept(reply);
     } else if (id != null && outcome instanceof Answer.Unavailable(_, boolean isFull) && isFull) {
-      node.ask(
-          id,
-          0,
+      node.request(
+          new NodeRequest.StateOf(id, 0),
           caller.timeout(),
           earlier -> {
             if (earlier instanceof Answer.Known(_, RequestState.Applied(_, Reply first))) {

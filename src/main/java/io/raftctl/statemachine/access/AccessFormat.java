@@ -21,7 +21,7 @@ import org.pcollections.TreePMap;
 /// role    name  count (4)  grant …
 /// grant   kind (1)  start  end
 /// change  kind (1): 1 create, then a token; 2 revoke, then the id; 3 create, then a token and its
-///         end (8); 4 users, then their kind (1)  name  value  grant
+///         end (8); 4 users, then their kind (1)  name  role or secret  grant
 /// ```
 ///
 /// A table without users, and without tokens that expire, has version 1, that of release 0.2.0.
@@ -185,11 +185,11 @@ public final class AccessFormat {
         out.writeByte(REVOKE);
         out.writeUTF(id);
       }
-      case UserChange(UserChange.Kind kind, String name, String value, KeyGrant keys) -> {
+      case UserChange(UserChange.Kind kind, String name, String role, String secret, var keys) -> {
         out.writeByte(USERS);
         out.writeByte(kind.ordinal());
         out.writeUTF(name);
-        out.writeUTF(value);
+        out.writeUTF(role + secret); // No kind has both.
         write(keys, out);
       }
     }
@@ -200,11 +200,18 @@ public final class AccessFormat {
     byte kind = in.readByte();
     return switch (kind) {
       case CREATE, CREATE_WITH_END -> new AccessChange.CreateToken(readToken(in, kind != CREATE));
-      case USERS ->
-          new UserChange(
-              readKind(UserChange.Kind.values(), in), in.readUTF(), in.readUTF(), readGrant(in));
+      case USERS -> readUserChange(in);
       case REVOKE -> new AccessChange.RevokeToken(in.readUTF());
       default -> throw new IOException("a change of tokens has the unknown kind " + kind);
+    };
+  }
+
+  private static UserChange readUserChange(DataInput in) throws IOException {
+    UserChange change = new UserChange(readKind(UserChange.Kind.values(), in), in.readUTF());
+    return switch (change.kind()) {
+      case USER_GRANT_ROLE, USER_REVOKE_ROLE ->
+          change.withRole(in.readUTF()).withKeys(readGrant(in));
+      default -> change.withSecret(in.readUTF()).withKeys(readGrant(in));
     };
   }
 }

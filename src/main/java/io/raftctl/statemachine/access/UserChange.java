@@ -6,9 +6,10 @@ import java.util.Locale;
 /// [io.raftctl.raft.members.FormatVersion#RELEASE_0_3].
 ///
 /// @param name the user or the role that changes
-/// @param value the role of a user, the hash of a password, or the key of logins
+/// @param role the role that a user gets or loses
+/// @param secret the hash of a password, or the key of logins. It must not appear in a log
 /// @param keys the permission of a role
-public record UserChange(Kind kind, String name, String value, KeyGrant keys)
+public record UserChange(Kind kind, String name, String role, String secret, KeyGrant keys)
     implements AccessChange {
   /// The limit for a name and for a hash.
   public static final int CHARS_MAX = 256;
@@ -35,7 +36,8 @@ public record UserChange(Kind kind, String name, String value, KeyGrant keys)
   /// @throws IllegalArgumentException if a text is too long
   public UserChange {
     name = requireShort(name);
-    value = requireShort(value);
+    role = requireShort(role);
+    secret = requireShort(secret);
   }
 
   /// @throws IllegalArgumentException if the name or the hash is too long
@@ -48,15 +50,26 @@ public record UserChange(Kind kind, String name, String value, KeyGrant keys)
     return text;
   }
 
-  public UserChange(Kind kind, String name, String value) {
-    this(kind, name, value, NO_KEYS);
+  public UserChange(Kind kind, String name) {
+    this(kind, name, "", "", NO_KEYS);
+  }
+
+  public UserChange withRole(String other) {
+    return new UserChange(kind, name, other, secret, keys);
+  }
+
+  public UserChange withSecret(String other) {
+    return new UserChange(kind, name, role, other, keys);
+  }
+
+  public UserChange withKeys(KeyGrant other) {
+    return new UserChange(kind, name, role, secret, other);
   }
 
   /// The change in the words of `etcdctl`, without a secret.
   public String description() {
     String words = kind.name().toLowerCase(Locale.ROOT).replaceFirst("_", " ").replace('_', '-');
-    boolean namesRole = kind == Kind.USER_GRANT_ROLE || kind == Kind.USER_REVOKE_ROLE;
-    return (words + " " + name + (namesRole ? " " + value : "")).strip();
+    return (words + " " + name + " " + role).strip();
   }
 
   @Override

@@ -51,17 +51,17 @@ public record UserTable(
 
   UserTable apply(UserChange change) throws RefusedException {
     String name = change.name();
-    String value = change.value();
+
     return switch (change.kind()) {
-      case AUTH_ENABLE -> enable(value);
+      case AUTH_ENABLE -> enable(change.secret());
       case AUTH_DISABLE ->
           isEnabled ? new UserTable(false, revision + 1, loginKey, users, roles) : this;
-      case AUTH_KEY -> lacksLoginKey() ? withLoginKey(value) : this;
-      case USER_ADD -> addUser(name, value);
+      case AUTH_KEY -> lacksLoginKey() ? withLoginKey(change.secret()) : this;
+      case USER_ADD -> addUser(name, change.secret());
       case USER_DELETE -> deleteUser(name);
-      case USER_PASSWD -> changePassword(name, value);
-      case USER_GRANT_ROLE -> grantRole(name, value);
-      case USER_REVOKE_ROLE -> revokeRole(name, value);
+      case USER_PASSWD -> changePassword(name, change.secret());
+      case USER_GRANT_ROLE -> grantRole(name, change.role());
+      case USER_REVOKE_ROLE -> revokeRole(name, change.role());
       case ROLE_ADD -> addRole(name);
       case ROLE_DELETE -> deleteRole(name);
       case ROLE_GRANT_PERMISSION -> grantKeys(name, change.keys());

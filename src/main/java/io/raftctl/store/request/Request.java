@@ -5,6 +5,11 @@ import java.util.stream.Stream;
 
 /// A request to the key space, with the meaning that it has in etcd 3.4.
 public sealed interface Request {
+  /// Whether the request changes nothing, whatever the keys are.
+  default boolean isReadOnly() {
+    return this instanceof Range;
+  }
+
   /// A request that may be part of a transaction.
   sealed interface Operation extends Request {}
 
@@ -153,6 +158,7 @@ public sealed interface Request {
   record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure)
       implements Operation {
     /// Whether it changes nothing, whichever operations run.
+    @Override
     public boolean isReadOnly() {
       return isReadOnly(success) && isReadOnly(failure);
     }

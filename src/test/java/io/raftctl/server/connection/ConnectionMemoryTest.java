@@ -22,11 +22,10 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.proto.etcd.WatchRequest;
 import io.raftctl.proto.etcd.WatchResponse;
 import io.raftctl.raft.NodeId;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.Caller;
-import io.raftctl.service.NodeGate;
 import io.raftctl.service.budget.Share;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
 import io.raftctl.transport.grpc.NodeRefusal;
@@ -80,7 +79,7 @@ class ConnectionMemoryTest {
         .hasMessage("RESOURCE_EXHAUSTED: the node has no memory left for this request; try again");
     var passedOn =
         MetadataUtils.newAttachHeadersInterceptor(
-            CallHeaders.passingOn(new NodeGate(new NodeId("2"), AccessTable.EMPTY), Caller.NODE));
+            CallHeaders.passingOn(TestNodes.starting(new NodeId("2")), Caller.NODE));
     assertThatThrownBy(() -> other.withInterceptors(passedOn).put(large))
         .as("a node that has passed the put on may send it again")
         .extracting(NodeRefusal::code)

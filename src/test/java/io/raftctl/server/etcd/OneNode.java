@@ -17,7 +17,6 @@ import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
-import io.raftctl.service.admin.MembersWatch;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.transport.LinkFaults;
@@ -75,7 +74,6 @@ final class OneNode implements AutoCloseable {
             node,
             faults,
             traffic,
-            new MembersWatch(),
             null,
             store,
             () -> MemberAttributes.NONE,
@@ -83,7 +81,7 @@ final class OneNode implements AutoCloseable {
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});
-    grpc = services.grpc(TestAccess.of(node, false, _ -> {}), null);
+    grpc = services.grpc(TestAccess.of(node, false), null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .bossEventLoopGroup(io.group())

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmType;
 import io.raftctl.proto.etcd.ClusterGrpc;
@@ -272,7 +273,7 @@ class OneNodeTest {
   private RouteResponse answer(RouteRequest request) throws Exception {
     return new JsonGateway(
             one.services.etcdMethods(),
-            TestAccess.of(one.node, false, _ -> {}),
+            TestAccess.of(one.node, false),
             one.services.requirement(),
             one.services.reports())
         .answer(request, Caller.NODE)
@@ -392,8 +393,10 @@ class OneNodeTest {
   /// Auth may have been enabled while the node was down.
   @Test
   void logIsShownOnlyOnceTheNodeHasCaughtUp() throws Exception {
-    one.node.submit(
-        new SessionCommand.Plain(new RequestId(1, 1), new byte[1]), Duration.ofMinutes(1), _ -> {});
+    one.node.request(
+        new NodeRequest.Submit(new SessionCommand.Plain(new RequestId(1, 1), new byte[1])),
+        Duration.ofMinutes(1),
+        _ -> {});
     Caller stranger = new Caller(Entrance.RAFTCTL, Permissions.ALL);
     one.node.caughtUpOnce = false;
 

@@ -24,15 +24,13 @@ import io.raftctl.proto.v1.StatusRequest;
 import io.raftctl.proto.v1.UnblockRequest;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.service.NodeGate;
+import io.raftctl.server.TestNodes;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.MemberRequest;
-import io.raftctl.service.admin.MembersWatch;
 import io.raftctl.service.admin.Peers;
 import io.raftctl.service.admin.ServedNode;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
@@ -52,6 +50,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -130,10 +130,9 @@ class PeerAdminTest {
                 "test",
                 SELF,
                 new TreeMap<>(members),
-                new NodeGate(SELF, AccessTable.EMPTY),
+                TestNodes.starting(SELF),
                 faults,
                 new MessageCounts(),
-                new MembersWatch(),
                 null,
                 null,
                 () -> MemberAttributes.NONE,
@@ -154,8 +153,9 @@ class PeerAdminTest {
           "unblock", admin -> admin.changeLinks(PEER, null, false),
           "members",
               admin ->
-                  admin.changeMembers(
-                      PEER, MemberRequest.of(Map.of(), List.of(), List.of(), false), 0));
+                  awaited(
+                      admin.changeMembers(
+                          PEER, MemberRequest.of(Map.of(), List.of(), List.of(), false), 0)));
 
   @Test
   void brokenConnectionLeavesAChangeIndeterminate() throws Exception {
@@ -269,8 +269,9 @@ class PeerAdminTest {
           catchThrowableOfType(
               RequestException.class,
               () ->
-                  admin.changeMembers(
-                      PEER, MemberRequest.of(Map.of(), List.of(), List.of(), false), 0));
+                  awaited(
+                      admin.changeMembers(
+                          PEER, MemberRequest.of(Map.of(), List.of(), List.of(), false), 0)));
       assertThat(changes).hasValue(1);
       assertThat(problem.code()).isEqualTo(ErrorCode.INDETERMINATE);
     } finally {
@@ -339,6 +340,14 @@ class PeerAdminTest {
       Server server = node.start(port);
       assertThat(ask(admin).report()).isNotNull();
       server.shutdownNow().awaitTermination();
+    }
+  }
+
+  private static void awaited(CompletableFuture<?> change) {
+    try {
+      change.join();
+    } catch (CompletionException e) {
+      throw (RuntimeException) e.getCause();
     }
   }
 }

@@ -8,9 +8,8 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.EchoNode;
+import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestServer;
-import io.raftctl.service.NodeGate;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
@@ -37,17 +36,16 @@ class KnownMembersAdmissionTest {
   private static final NodeId FOUR = new NodeId("4");
 
   private final EchoNode node = new EchoNode(FOUR);
-  private final NodeGate gate = new NodeGate(FOUR, AccessTable.EMPTY);
   private final IoThread io = new IoThread("io-4");
   private final KnownMembers knownMembers =
-      new KnownMembers(TestServer.settings("4", Map.of()), gate);
+      new KnownMembers(TestServer.settings("4", Map.of()), node);
   private GrpcTransport transport;
   private ServerSocket peer;
 
   @BeforeEach
   void connect() throws IOException {
     node.role = "follower";
-    gate.open(node);
+
     Address own = new Address("127.0.0.1", 4);
     knownMembers.listening(own);
     transport =
@@ -110,7 +108,7 @@ class KnownMembersAdmissionTest {
   @Test
   void startingNodeDoesNotRefuseLikeALeader() {
     KnownMembers starting =
-        new KnownMembers(TestServer.settings("4", Map.of()), new NodeGate(FOUR, AccessTable.EMPTY));
+        new KnownMembers(TestServer.settings("4", Map.of()), TestNodes.starting(FOUR));
 
     assertThat(starting.refusal(TWO, 7, address(), null).why())
         .isEqualTo("node 2 is not a member as far as the receiver knows");

@@ -9,9 +9,7 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.server.EchoNode;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.TestServer;
-import io.raftctl.service.NodeGate;
 import io.raftctl.service.packets.PacketFilter.Peer;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.grpc.GrpcTransport;
@@ -38,9 +36,8 @@ class KnownMembersLinksTest {
   @BeforeEach
   void meetTwo() {
     NodeSettings settings = TestServer.settings("1", Map.of("2", at("two", 1)));
-    NodeGate gate = new NodeGate(ONE, AccessTable.EMPTY);
-    gate.open(node);
-    knownMembers = new KnownMembers(settings, gate);
+
+    knownMembers = new KnownMembers(settings, node);
     transport =
         new GrpcTransport(
             new GrpcTransport.Sender("test", ONE, at("one", 1), null),

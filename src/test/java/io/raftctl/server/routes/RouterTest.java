@@ -100,7 +100,7 @@ class RouterTest {
             .table()
             .apply(2, new AccessChange.CreateToken(tokenOf(limited, "app/")))
             .table();
-    AccessControl access = TestAccess.of(node, true, _ -> {});
+    AccessControl access = TestAccess.of(node, true);
     Login login = new Login(access, () -> HttpProblems.line(200, "the page"), LoginPage::html);
     routes =
         new Router(

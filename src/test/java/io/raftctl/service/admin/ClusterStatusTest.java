@@ -10,9 +10,8 @@ import io.raftctl.api.Observation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.service.NodeGate;
+import io.raftctl.server.TestNodes;
 import io.raftctl.service.admin.Peers.StatusAnswer;
-import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -118,11 +118,10 @@ class ClusterStatusTest {
             "test",
             self,
             new TreeMap<>(MEMBERS),
-            new NodeGate(self, AccessTable.EMPTY),
+            TestNodes.starting(self),
             new FaultControl(
                 self, MEMBERS.keySet(), false, new LinkFaults(self), null, null, traffic),
             traffic,
-            new MembersWatch(),
             null,
             null,
             () -> MemberAttributes.NONE,
@@ -140,7 +139,8 @@ class ClusterStatusTest {
           }
 
           @Override
-          public void changeMembers(NodeId leader, MemberRequest change, long incarnation) {
+          public CompletableFuture<?> changeMembers(
+              NodeId leader, MemberRequest change, long incarnation) {
             throw new AssertionError("a view changes nothing");
           }
         };

@@ -13,20 +13,20 @@ public final class TestUsers {
   public static AccessTable table() {
     return with(
         AccessTable.EMPTY,
-        new UserChange(Kind.USER_ADD, "root", "hash of root"),
-        new UserChange(Kind.USER_GRANT_ROLE, "root", "root"),
-        new UserChange(Kind.USER_ADD, "ann", "hash of ann"),
-        new UserChange(Kind.USER_ADD, "höst", UserTable.User.NO_PASSWORD),
-        new UserChange(Kind.ROLE_ADD, "app", ""),
+        new UserChange(Kind.USER_ADD, "root").withSecret("hash of root"),
+        new UserChange(Kind.USER_GRANT_ROLE, "root").withRole("root"),
+        new UserChange(Kind.USER_ADD, "ann").withSecret("hash of ann"),
+        new UserChange(Kind.USER_ADD, "höst").withSecret(UserTable.User.NO_PASSWORD),
+        new UserChange(Kind.ROLE_ADD, "app"),
         grant(KeyGrant.Kind.READ_WRITE, "app/", "app0"),
         grant(KeyGrant.Kind.WRITE, "box", ""),
-        new UserChange(Kind.USER_GRANT_ROLE, "ann", "app"),
-        new UserChange(Kind.AUTH_ENABLE, "", "a key"));
+        new UserChange(Kind.USER_GRANT_ROLE, "ann").withRole("app"),
+        new UserChange(Kind.AUTH_ENABLE, "").withSecret("a key"));
   }
 
   public static UserChange grant(KeyGrant.Kind kind, String start, String end) {
     KeyGrant keys = KeyGrant.of(kind, start.getBytes(UTF_8), end.getBytes(UTF_8));
-    return new UserChange(Kind.ROLE_GRANT_PERMISSION, "app", "", keys);
+    return new UserChange(Kind.ROLE_GRANT_PERMISSION, "app").withKeys(keys);
   }
 
   /// Applies changes that must succeed.

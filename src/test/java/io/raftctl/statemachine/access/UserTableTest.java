@@ -23,9 +23,9 @@ class UserTableTest {
   void rootCannotBeLockedOut() {
     for (UserChange change :
         List.of(
-            new UserChange(Kind.USER_DELETE, "root", ""),
-            new UserChange(Kind.USER_REVOKE_ROLE, "root", "root"),
-            new UserChange(Kind.ROLE_DELETE, "root", ""))) {
+            new UserChange(Kind.USER_DELETE, "root"),
+            new UserChange(Kind.USER_REVOKE_ROLE, "root").withRole("root"),
+            new UserChange(Kind.ROLE_DELETE, "root"))) {
       assertThat(table.apply(99, change))
           .isEqualTo(new AccessTable.Changed(table, Reply.no("INVALID")));
     }
@@ -48,8 +48,8 @@ class UserTableTest {
     AccessTable keyed =
         TestUsers.with(
             table.withoutLogins(),
-            new UserChange(Kind.AUTH_KEY, "", "first"),
-            new UserChange(Kind.AUTH_KEY, "", "second"));
+            new UserChange(Kind.AUTH_KEY, "").withSecret("first"),
+            new UserChange(Kind.AUTH_KEY, "").withSecret("second"));
 
     assertThat(keyed.users().loginKey()).isEqualTo("first");
     assertThat(table.withoutTokens().users().isEnabled()).isTrue();
@@ -61,7 +61,7 @@ class UserTableTest {
         List.of(
             BRIEF,
             TestUsers.grant(KeyGrant.Kind.WRITE, "a", "b"),
-            new UserChange(Kind.USER_ADD, "ä", "hash"))) {
+            new UserChange(Kind.USER_ADD, "ä").withSecret("hash"))) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       AccessFormat.write(change, new DataOutputStream(bytes));
 
@@ -78,19 +78,17 @@ class UserTableTest {
     for (int i = 0; i < 10_000; i++) {
       full =
           TestUsers.with(
-              full,
-              new UserChange(Kind.USER_ADD, "u" + i, ""),
-              new UserChange(Kind.ROLE_ADD, "r" + i, ""));
+              full, new UserChange(Kind.USER_ADD, "u" + i), new UserChange(Kind.ROLE_ADD, "r" + i));
     }
     for (int i = 0; i < 100; i++) {
-      full = TestUsers.with(full, new UserChange(Kind.USER_GRANT_ROLE, "u0", "r" + i));
+      full = TestUsers.with(full, new UserChange(Kind.USER_GRANT_ROLE, "u0").withRole("r" + i));
     }
 
     for (UserChange change :
         List.of(
-            new UserChange(Kind.USER_ADD, "more", ""),
-            new UserChange(Kind.ROLE_ADD, "more", ""),
-            new UserChange(Kind.USER_GRANT_ROLE, "u0", "r100"))) {
+            new UserChange(Kind.USER_ADD, "more"),
+            new UserChange(Kind.ROLE_ADD, "more"),
+            new UserChange(Kind.USER_GRANT_ROLE, "u0").withRole("r100"))) {
       assertThat(full.apply(99_999, change).reply()).isEqualTo(Reply.no("TOO_MANY"));
     }
   }

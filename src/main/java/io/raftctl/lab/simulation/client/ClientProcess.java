@@ -204,7 +204,7 @@ final class ClientProcess {
   }
 
   /// Asks all nodes for their status. They answer in a random order, at the same time.
-  private void search(String cluster, Consumer<LeaderSearch.Result> done) {
+  void search(String cluster, Consumer<LeaderSearch.Result> done) {
     List<SimulatedNode> rest = new ArrayList<>(world.machines());
     LeaderSearch search =
         new LeaderSearch(rest.stream().map(SimulatedNode::address).toList(), cluster);

@@ -3,17 +3,19 @@ package io.raftctl.lab.simulation.client;
 import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.node.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.service.admin.MemberRequest;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// Sends requests to change the members: those of operators, and those of nodes that join or have
 /// moved. The latter are repeated until they succeed.
@@ -103,9 +105,13 @@ public final class MembershipRequests {
   }
 
   private void record(SimulatedNode leader) {
-    if (leader.leads()) {
-      Configuration members = leader.members();
-      request(leader, members, members.learners(), members.joining(), addresses(leader, members));
+    Configuration members = leader.members();
+    SortedMap<NodeId, String> addresses = addresses(leader, members);
+    if (leader.leads() && !addresses.isEmpty()) {
+      world.note(leader.id(), leader.id() + " is asked to record " + addresses);
+      var change =
+          new MembershipChange(members.voters(), members.learners(), members.joining(), addresses);
+      leader.change(members, change, _ -> {});
     }
   }
 
@@ -140,56 +146,33 @@ public final class MembershipRequests {
         : recorded.equals(node.address().toString());
   }
 
-  /// Sends the request to a leader, by way of the first node that knows one. Any node may be asked,
-  /// because the operator gives the addresses of the others to a node that joins or moves.
+  /// Sends the request to all nodes, up to the first one that knows a leader. Any node may be
+  /// asked, because the operator gives the addresses of the others to a node that joins or moves.
   private void ask(SimulatedNode node) {
+    if (!joins(node) && !world.safety().members().contains(node.id())) {
+      return;
+    }
+    Map<String, String> own = Map.of(node.id().value(), node.address().toString());
+    MemberRequest request = MemberRequest.of(own, List.of(), List.of(), true).sentByTheNodes();
     for (SimulatedNode asked : world.machines()) {
-      if (hasOtherIncarnation(asked, node)) {
-        return;
-      }
-      asked.learnAddress(node.id(), node.address());
-      SimulatedNode leader = leaderOf(asked);
-      if (leader != null) {
-        take(leader, node);
+      Raft raft = asked.raft();
+      if (raft != null && send(asked, request, node.incarnation()) && raft.leader() != null) {
         return;
       }
     }
   }
 
-  private static boolean hasOtherIncarnation(SimulatedNode asked, SimulatedNode node) {
-    Raft raft = asked.raft();
-    return raft != null
-        && raft.committedMembers().hasOtherIncarnation(node.id(), node.incarnation());
-  }
-
-  private @Nullable SimulatedNode leaderOf(SimulatedNode asked) {
-    Raft raft = asked.raft();
-    NodeId leader = raft == null ? null : raft.leader();
-    Address address = leader == null ? null : asked.addressOf(leader);
-    SimulatedNode there = address == null ? null : world.at(address);
-    return there != null && there.leads() ? there : null;
-  }
-
-  /// Asks the leader to let the node join, or to record its new address.
-  private void take(SimulatedNode leader, SimulatedNode node) {
-    Configuration members = leader.members();
-    if (members.removed().contains(node.id())) {
-      return;
-    }
-    TreeSet<NodeId> learners = new TreeSet<>(members.learners());
-    TreeSet<NodeId> joining = new TreeSet<>(members.joining());
-    if (!members.contains(node.id()) && !joins(node)) {
-      return;
-    }
-    if (!members.contains(node.id())) {
-      learners.add(node.id());
-      joining.add(node.id());
-    }
-    SortedMap<NodeId, String> addresses = addresses(leader, members);
-    String reached = addresses.put(node.id(), node.address().toString());
-    if (!node.address().toString().equals(reached)) { // Otherwise the leader knows the address.
-      request(leader, members, learners, joining, addresses);
-    }
+  /// Returns false if the request is refused at once. An error of the code ends the simulation.
+  private boolean send(SimulatedNode asked, MemberRequest request, long incarnation) {
+    var answer = Objects.requireNonNull(asked.run()).services.register(request, incarnation, false);
+    var _ =
+        answer.whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                world.after(0, () -> SimulatedServices.problem(failure));
+              }
+            });
+    return !answer.isCompletedExceptionally();
   }
 
   /// The addresses of members that the leader knows and the log does not contain.
@@ -202,20 +185,5 @@ public final class MembershipRequests {
       }
     }
     return addresses;
-  }
-
-  /// Requests a change that keeps the voters, unless nothing would change.
-  private void request(
-      SimulatedNode leader,
-      Configuration members,
-      SortedSet<NodeId> learners,
-      SortedSet<NodeId> joining,
-      SortedMap<NodeId, String> addresses) {
-    addresses.entrySet().removeIf(it -> it.getValue().equals(members.addresses().get(it.getKey())));
-    if (!learners.equals(members.learners()) || !addresses.isEmpty()) {
-      world.note(leader.id(), leader.id() + " is asked to record " + joining + " and " + addresses);
-      leader.change(
-          members, new MembershipChange(members.voters(), learners, joining, addresses), _ -> {});
-    }
   }
 }

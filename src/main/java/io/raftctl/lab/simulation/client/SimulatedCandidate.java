@@ -7,6 +7,8 @@ import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.LockHistory;
 import io.raftctl.lab.simulation.world.World;
+import io.raftctl.service.Entrance;
+import io.raftctl.service.store.Candidates;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -14,14 +16,15 @@ import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A client that waits for a lock and holds it, as `raftctl lock` does. The production [LockClaim]
-/// and [LeaseTimer] decide. After a random time, the client frees the lock or dies.
-///
-/// Half of the candidates lose their key by force, while they wait or while they hold the lock.
+/// and [LeaseTimer] decide. After a random time, the client frees the lock or dies. Every third
+/// candidate lets a node wait instead, as a client of etcd's `Lock` and `Campaign` does. Half of
+/// the others lose their key by force, while they wait or while they hold the lock.
 final class SimulatedCandidate {
   /// The interval at which a holder is compared with the log.
   private static final Duration CHECK = Duration.ofMillis(100);
@@ -70,8 +73,45 @@ final class SimulatedCandidate {
         new Request.LeaseGrant(lease, ttl.toSeconds()),
         _ -> {
           renewLater();
-          clients.submit(process, put, created -> entered(created.revision(), life));
+          if (process.random.nextInt(3) == 0) {
+            askNode(put.value(), life);
+          } else {
+            clients.submit(process, put, created -> entered(created.revision(), life));
+          }
         });
+  }
+
+  private void askNode(Bytes value, Duration life) {
+    ClientProcess.Call<Map.Entry<Long, Long>> lock =
+        process.request(
+            Entrance.ETCD,
+            (services, caller) -> {
+              Candidates all = new Candidates(services.store(), caller, Bytes.of(name));
+              services.after(life, all::cancel);
+              return all.enter(lease, value)
+                  .thenApply(Candidates.Entry::candidate)
+                  .thenCompose(
+                      own ->
+                          all.victory(own, "expired")
+                              .thenApply(won -> Map.entry(own.revision(), won)));
+            });
+    lock.to(
+        process.anyNode(),
+        life.plus(process.timeout),
+        it -> won(it.getKey(), it.getValue()),
+        _ -> close());
+  }
+
+  /// Reads the keys at the revision of the victory, for the check.
+  private void won(long fence, long revision) {
+    world.coverage().reach(Mark.LOCK_WON_AT_NODE);
+    Request.Range then = Request.Range.of(LockClaim.all(name)).at(revision);
+    LockClaim claim = new LockClaim(name, lease, fence, timer);
+    process.callLeader(
+        Retries.Kind.READ,
+        clients.read(process, then, false),
+        found -> hold(claim, revision, found.pairs()),
+        _ -> close());
   }
 
   private Duration within(Duration time) {
@@ -149,7 +189,7 @@ final class SimulatedCandidate {
         LockClaim.all(name),
         found -> {
           switch (claim.standing(found.pairs(), process.nanos())) {
-            case LockClaim.Won _ -> hold(claim, found);
+            case LockClaim.Won _ -> hold(claim, found.revision(), found.pairs());
             case LockClaim.Lost _ -> close();
             case LockClaim.Behind(Bytes older) ->
                 watch(
@@ -174,9 +214,9 @@ final class SimulatedCandidate {
     }
   }
 
-  /// @param found the keys of the lock, which agree with the log
-  private void hold(LockClaim claim, Result.Range found) {
-    history.won(claim.key(), claim.fence(), found.revision(), found.pairs());
+  /// @param keys the keys of the lock at this revision, which agree with the log
+  private void hold(LockClaim claim, long revision, List<KeyValue> keys) {
+    history.won(claim.key(), claim.fence(), revision, keys);
     world.coverage().reach(Mark.LOCK_WON);
     watchKey(claim);
     readKeyLater(claim);

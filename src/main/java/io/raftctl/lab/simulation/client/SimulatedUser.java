@@ -44,22 +44,25 @@ final class SimulatedUser {
   void begin() {
     change(
         List.of(
-            new UserChange(Kind.USER_ADD, UserTable.ROOT, ""),
-            new UserChange(Kind.USER_GRANT_ROLE, UserTable.ROOT, UserTable.ROOT),
-            new UserChange(Kind.AUTH_ENABLE, "", "key"),
-            new UserChange(Kind.USER_ADD, name, ""),
-            new UserChange(Kind.ROLE_ADD, name, ""),
-            new UserChange(Kind.USER_GRANT_ROLE, name, name),
-            new UserChange(Kind.ROLE_GRANT_PERMISSION, name, "", grant)),
+            new UserChange(Kind.USER_ADD, UserTable.ROOT),
+            new UserChange(Kind.USER_GRANT_ROLE, UserTable.ROOT).withRole(UserTable.ROOT),
+            new UserChange(Kind.AUTH_ENABLE, "").withSecret("key"),
+            new UserChange(Kind.USER_ADD, name),
+            new UserChange(Kind.ROLE_ADD, name),
+            new UserChange(Kind.USER_GRANT_ROLE, name).withRole(name),
+            new UserChange(Kind.ROLE_GRANT_PERMISSION, name).withKeys(grant)),
         () -> send(process.anyNode(), clients.leased(KEY, 0), this::revoke, this::revoke));
   }
 
   private void revoke() {
     UserChange revocation =
         process.random.nextBoolean()
-            ? new UserChange(Kind.ROLE_REVOKE_PERMISSION, name, "", grant)
-            : new UserChange(Kind.USER_DELETE, name, "");
-    change(List.of(revocation), () -> tryAllNodes(ROUNDS));
+            ? new UserChange(Kind.ROLE_REVOKE_PERMISSION, name).withKeys(grant)
+            : new UserChange(Kind.USER_DELETE, name);
+    // Like a client of etcd, it asks any node, once.
+    process
+        .<Boolean>request(Entrance.ETCD, (services, caller) -> services.change(caller, revocation))
+        .to(process.anyNode(), process.timeout, _ -> tryAllNodes(ROUNDS), _ -> {});
   }
 
   /// Makes one change after the other, and gives up if the outcome of one is unknown.

@@ -5,6 +5,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.logic.Retries;
+import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.LockHistory;
 import io.raftctl.lab.simulation.invariants.ShownStates;
 import io.raftctl.lab.simulation.invariants.StoreHistory;
@@ -17,18 +18,20 @@ import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
-import io.raftctl.service.Caller;
-import io.raftctl.service.CommandService;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.store.lease.LeaseService;
+import io.raftctl.service.store.watch.KeyEventReader;
+import io.raftctl.service.store.watch.KeyWatch;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.statemachine.session.SessionLimits;
 import io.raftctl.store.request.Bytes;
+import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.RequestFormat;
 import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -38,6 +41,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Clients that use the store with revisions through the service layer, and check every answer.
 /// Some write like raftctl, which searches for the leader. Others write like clients of etcd, at
@@ -53,6 +57,10 @@ public final class StoreClients {
   private static final int LOCKS = 4;
   private static final int CANDIDATES = 3;
   private static final int USERS_MAX = 2;
+  private static final int STREAM_PUTS = 4;
+
+  /// The time for which a client of `/kv` watches.
+  private static final Duration EVENTS_TIME = Duration.ofSeconds(1);
 
   private final World world;
   private final SimulatedClients clients;
@@ -99,6 +107,10 @@ public final class StoreClients {
           new SimulatedUser(this, process, "user" + name).begin();
         }
       }
+      case STREAM ->
+          new SimulatedStream(this, process)
+              .begin(Stream.generate(() -> requests.put(unique(name))).limit(STREAM_PUTS).toList());
+      case EVENTS -> readEvents(process, requests.keys());
       case HISTORY -> world.keepHistory();
       case LOCK -> compete("lock" + random.nextInt(LOCKS), random);
     }
@@ -162,20 +174,13 @@ public final class StoreClients {
     long floor = answered;
     process.callLeader(
         Retries.Kind.COMMAND,
-        process.request(
-            Entrance.RAFTCTL,
-            (services, caller) -> {
-              RequestHeader header =
-                  new RequestHeader(id, session.since(), session.settledBelow(), 0);
-              return submit(services.commands(), caller, header, request);
-            }),
+        submission(
+            process,
+            () -> new RequestHeader(id, session.since(), session.settledBelow(), 0),
+            RequestFormat.encode(request)),
         reply -> {
           session.settle(id);
-          try {
-            done.accept(written(request, Result.of(reply), floor));
-          } catch (StoreException refusal) {
-            // The history checks whether it was justified.
-          }
+          written(request, reply, floor, done);
         },
         problem -> {
           if (session.giveUp(id, problem) instanceof Outcome.NotApplied) {
@@ -184,17 +189,30 @@ public final class StoreClients {
         });
   }
 
-  private static CompletableFuture<Reply> submit(
-      CommandService commands, Caller caller, RequestHeader header, Request request) {
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
-    commands.submit(caller, header, RequestFormat.encode(request), answer::complete);
-    return answer.thenApply(
-        outcome -> {
-          if (outcome instanceof Answer.Done done) {
-            return done.reply();
-          }
-          throw commands.problem(outcome);
+  /// A call that submits a command with a request id.
+  static ClientProcess.Call<Reply> submission(
+      ClientProcess process, Supplier<RequestHeader> header, byte[] command) {
+    return process.request(
+        Entrance.RAFTCTL,
+        (services, caller) -> {
+          CompletableFuture<Answer> answer = new CompletableFuture<>();
+          services.commands().submit(caller, header.get(), command, answer::complete);
+          return answer.thenApply(
+              outcome -> {
+                if (outcome instanceof Answer.Done done) {
+                  return done.reply();
+                }
+                throw services.commands().problem(outcome);
+              });
         });
+  }
+
+  /// Checks the reply to a write. `done` is not called if the store has refused the write.
+  void written(Request request, Reply reply, long floor, Consumer<Result> done) {
+    try {
+      done.accept(written(request, Result.of(reply), floor));
+    } catch (StoreException refusal) { // The history checks whether it was justified.
+    }
   }
 
   /// Writes like a client of etcd, in one attempt. Half of these writes have an id, so that the
@@ -304,6 +322,40 @@ public final class StoreClients {
     WatchCheck.Start start = watch.begin(node);
     if (from == 0) {
       writeAt(node, process, requests.put(unique(name)), put -> start.precedes(put.revision()));
+    }
+  }
+
+  /// Watches for a while at one node, as a client of `/kv` does.
+  private void readEvents(ClientProcess process, KeyRange keys) {
+    long floor = answered;
+    SimulatedNode node = process.anyNode();
+    NodeRun run = node.run();
+    process
+        .<Long>request(
+            Entrance.HTTP, (services, caller) -> services.store().watches().start(caller, keys))
+        .to(
+            node,
+            process.timeout,
+            newest -> {
+              sees(newest, floor);
+              if (run != null && node.isCurrent(run)) {
+                KeyEventReader reader = run.services.store().watches().reader(keys, newest + 1);
+                run.services.after(EVENTS_TIME, reader::close);
+                readEvents(run, reader, keys, newest + 1);
+              }
+            },
+            _ -> {});
+  }
+
+  private void readEvents(NodeRun run, KeyEventReader reader, KeyRange keys, long next) {
+    try {
+      KeyWatch.Batch batch = reader.read();
+      history().checkEvents(next, batch.revision(), keys, batch.events());
+      world.coverage().reach(Mark.EVENTS_READ, batch.events().size());
+      long later = Math.max(next, batch.revision() + 1);
+      var _ = reader.due().thenRun(() -> run.plan(0, () -> readEvents(run, reader, keys, later)));
+    } catch (StoreException compacted) {
+      history().checkCompacted("watch", next);
     }
   }
 

@@ -13,13 +13,15 @@ import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
+import io.raftctl.service.store.watch.CompactedHistories;
 import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
 import io.raftctl.store.request.KeyRange;
-import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The stream of one watch between a client and the production [WatchService] of a node. Its
@@ -31,8 +33,9 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   /// A node has memory for nine such streams.
   private static final long STREAM_BYTES = 20 << 10;
 
-  /// A node keeps compacted events only for a second, so a client that reads late may miss them.
-  private static final Duration STALL = Duration.ofMillis(500);
+  /// A node keeps compacted events for [CompactedHistories#KEPT], by its own clock. So a watch may
+  /// end only if its unread replies have held the node back for about that long.
+  private static final long KEPT_NANOS = CompactedHistories.KEPT.toNanos() * 9 / 10;
 
   private static final WatchOptions OPTIONS = new WatchOptions(true, true, true, false, true);
 
@@ -51,7 +54,12 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   /// The time at which the node stopped sending, because the client did not read.
   private long blockedNanos;
 
+  /// The length of each time in which the node could not send, by its end.
+  private final TreeMap<Long, Long> stalls = new TreeMap<>();
+
+  /// Whether the watch has ended after it was held back for [#KEPT_NANOS].
   private boolean wasStalled;
+
   private @Nullable Throwable failure;
 
   /// Null unless the node serves the stream. The same holds for its memory.
@@ -99,6 +107,10 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   @Override
   public void send(WatchReply reply) {
+    if (reply instanceof WatchReply.Compacted) {
+      Collection<Long> recent = stalls.tailMap(client.nanos() - KEPT_NANOS).values();
+      wasStalled = recent.stream().mapToLong(it -> it).sum() >= KEPT_NANOS;
+    }
     unread.add(reply);
     blockedNanos = unread.size() == UNREAD_MAX ? client.nanos() : blockedNanos;
     onReply.run();
@@ -133,8 +145,8 @@ final class WatchConnection implements ReplyStream<WatchReply> {
       throw SimulatedServices.problem(
           failure == null ? new RequestException(Refusal.CONNECTION_LOST) : failure);
     }
-    wasStalled |= !isReady() && client.nanos() - blockedNanos > STALL.toNanos();
     if (!isReady() && run != null && stream != null) {
+      stalls.merge(client.nanos(), client.nanos() - blockedNanos, Long::sum);
       client.deliver(run, stream::onReady);
     }
     WatchReply reply = unread.remove();
@@ -143,7 +155,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   }
 
   /// Whether nothing has disturbed the watch: it has begun to report, the client has read all
-  /// replies without a long delay, and the node has neither crashed, paused nor loaded a snapshot.
+  /// replies in time, and the node has neither crashed, paused nor loaded a snapshot.
   boolean isServing() {
     boolean isCalm = run != null && isNodeAlive() && run.disturbances == disturbances;
     return isCalm && hasReported && !wasStalled && unread.isEmpty();

@@ -89,6 +89,12 @@ public enum Mark {
   /// A lease ends before its client renews it.
   LEASE_ENDED,
   LOCK_WON,
+  /// A node has waited for a lock in place of its client.
+  LOCK_WON_AT_NODE,
+  /// A command of a stream is done.
+  STREAM_DONE,
+  /// A watch like those of `/kv` reads an event.
+  EVENTS_READ,
   /// The key of a lock is gone, and its holder has not noticed that yet.
   LOCK_TAKEN_AWAY,
   /// A user sends requests after the loss of the permission.

@@ -2,6 +2,7 @@ package io.raftctl.lab.simulation.node;
 
 import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.coverage.TurnWatch;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
@@ -15,7 +16,9 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.Applier;
 import io.raftctl.node.AsyncApplier;
 import io.raftctl.node.InlineApplier;
+import io.raftctl.node.Node;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.node.PendingRequests;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.NodeStorage;
@@ -70,13 +73,13 @@ public final class NodeRun implements AutoCloseable {
   /// Draws durations.
   private final RandomGenerator random;
 
-  final PendingRequests pending = new PendingRequests();
+  private final PendingRequests pending;
   public final List<Input> inbox = new ArrayList<>();
   final ObservedStore store;
   final NodeStorage storage;
   final NodeLoop loop;
 
-  final ServedRun served;
+  final ObservedNode served;
   public final SimulatedServices services;
 
   private final NodeInvariants invariants;
@@ -126,6 +129,8 @@ public final class NodeRun implements AutoCloseable {
     this.id = node.id();
     this.world = node.world();
     this.random = node.random();
+    served = new ObservedNode(node, this);
+    pending = served.pending;
     RaftConfig config = config();
     LogStore log = world.injectedBug().store(node.openLog());
     EntryId saved = world.safety().disk(id).base();
@@ -184,7 +189,11 @@ public final class NodeRun implements AutoCloseable {
             line -> world.note(id, id + ": " + line));
     followed = raft.members();
     memberAddresses.putAll(MemberAddresses.of(followed, settings()));
-    served = new ServedRun(node, this, machine);
+    // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
+    Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
+    served.begin(
+        new Node.Parts(loop, machine, observed, store, tick, true, this::offer, this::arrive),
+        NodeStatus.of(loop, null));
     boolean isExternal = world.config().core().appliesAsync();
     services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
   }
@@ -319,6 +328,11 @@ public final class NodeRun implements AutoCloseable {
     planTurn();
   }
 
+  private boolean offer(Input input) {
+    arrive(input);
+    return true;
+  }
+
   private void planTurn() {
     if (!turnPlanned) {
       turnPlanned = true;
@@ -367,7 +381,9 @@ public final class NodeRun implements AutoCloseable {
       memberAddresses.putAll(MemberAddresses.of(followed, settings()));
     }
     node.turned(loop);
-    served.turned();
+    // A scenario about consensus must show no reads that nobody has sent.
+    served.turned(NodeStatus.of(loop, null), world.isStoreUsed());
+    node.accessCopy = served.hasCaughtUpOnce() ? served.access() : node.accessCopy;
     if (raft.term() != term || raft.role() != role) {
       world.note(id, id + " is " + raft.role() + " of term " + raft.term());
     }
@@ -528,6 +544,7 @@ public final class NodeRun implements AutoCloseable {
 
   @Override
   public void close() {
-    served.close();
+    var _ = served.halt("crashed");
+    pending.close();
   }
 }

@@ -1,28 +1,35 @@
 package io.raftctl.lab.simulation.node;
 
+import io.raftctl.api.Address;
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.world.World;
+import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.LeaderForwarder.Forwarding;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.MemberRequest;
+import io.raftctl.service.admin.Peers;
 import io.raftctl.service.store.LeaderLink;
-import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
+import io.raftctl.transport.Link;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Carries the requests that a node passes on to the leader, and their answers, over the simulated
 /// network. A lost message breaks the connection, which the node notices. Behind a cut link, or if
 /// the leader crashes, the request gets no answer until its time is over.
-final class SimulatedLeaderLink implements LeaderLink {
+final class SimulatedLeaderLink implements LeaderLink, Peers {
   private static final long REQUEST_BYTES = 1 << 10;
 
   private final SimulatedNode node;
@@ -37,27 +44,47 @@ final class SimulatedLeaderLink implements LeaderLink {
 
   @Override
   public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
-    return send(to, (store, caller) -> store.execute(caller, request, Result.class));
+    return send(to, (at, caller) -> at.store().execute(caller, request, Result.class));
   }
 
   @Override
   public CompletableFuture<LeaseService.State> renew(Forwarding to, long lease) {
-    return send(to, (store, caller) -> store.leases().renew(caller, lease));
+    return send(to, (at, caller) -> at.store().leases().renew(caller, lease));
   }
 
   @Override
   public CompletableFuture<LeaseService.State> timeToLive(
       Forwarding to, long lease, boolean withKeys) {
-    return send(to, (store, caller) -> store.leases().timeToLive(caller, lease, withKeys));
+    return send(to, (at, caller) -> at.store().leases().timeToLive(caller, lease, withKeys));
   }
 
   @Override
   public CompletableFuture<LeaseService.Listing> leases(Forwarding to) {
-    return send(to, (store, caller) -> store.leases().list(caller));
+    return send(to, (at, caller) -> at.store().leases().list(caller));
   }
 
-  private <A> CompletableFuture<A> send(
-      Forwarding to, BiFunction<StoreService, Caller, CompletableFuture<A>> request) {
+  @Override
+  public StatusAnswer status(NodeId other) {
+    return new StatusAnswer(world.node(other).report(new TreeSet<>()), false);
+  }
+
+  @Override
+  public BlockedLinks changeLinks(NodeId other, @Nullable Link link, boolean cuts) {
+    throw new AssertionError("only the world cuts simulated links");
+  }
+
+  @Override
+  public CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation) {
+    Address address = node.addressOf(leader);
+    SimulatedNode there = address == null ? null : world.at(address);
+    NodeRun asked = there == null ? null : there.run();
+    return asked == null
+        ? CompletableFuture.completedFuture(false)
+        : asked.services.register(change, incarnation, true);
+  }
+
+  <A> CompletableFuture<A> send(
+      Forwarding to, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
     NodeRun leader = world.node(to.leader()).run();
     if (leader == null) {
       return CompletableFuture.failedFuture(
@@ -80,7 +107,7 @@ final class SimulatedLeaderLink implements LeaderLink {
                 REQUEST_BYTES,
                 caller,
                 (services, choices) ->
-                    request.apply(services.store(), services.admit(client, choices).passingOn("")),
+                    request.apply(services, services.admit(client, choices).passingOn("")),
                 result -> back.accept(() -> answer.complete(result)),
                 problem -> back.accept(() -> answer.completeExceptionally(problem)));
     world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);

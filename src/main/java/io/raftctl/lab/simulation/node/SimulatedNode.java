@@ -14,6 +14,7 @@ import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeRequest;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
@@ -541,7 +542,8 @@ public final class SimulatedNode {
 
   /// Requests a change of members.
   public void change(Configuration members, MembershipChange change, Consumer<Answer> done) {
-    take(done, alive -> alive.served.change(members, change, CLIENT.timeout(), done));
+    NodeRequest request = new NodeRequest.ChangeMembers(members, change);
+    take(done, alive -> alive.served.request(request, CLIENT.timeout(), done));
   }
 
   private void take(Consumer<Answer> done, Consumer<NodeRun> request) {
@@ -561,7 +563,7 @@ public final class SimulatedNode {
     if (run != null) {
       world.note(id, id + " is asked to hand over to " + (target == null ? "any node" : target));
       trouble.transferRequested();
-      run.served.transfer(target, CLIENT.timeout(), _ -> {});
+      run.served.request(new NodeRequest.Transfer(target), CLIENT.timeout(), _ -> {});
     }
   }
 }

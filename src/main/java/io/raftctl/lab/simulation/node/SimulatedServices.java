@@ -21,18 +21,24 @@ import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.MemberRequest;
+import io.raftctl.service.admin.MemberService;
+import io.raftctl.service.admin.UserService;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
-import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
+import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.request.RequestRules;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -58,6 +64,8 @@ public final class SimulatedServices implements Background {
   private final NodeRun run;
   private final Budget budget = new Budget(MEMORY_BYTES);
   private final CommandService commands;
+  private final UserService users;
+  private final SimulatedLeaderLink link;
 
   /// Null if the state machine is an external program.
   private final @Nullable StoreService store;
@@ -73,20 +81,16 @@ public final class SimulatedServices implements Background {
     Admission admission =
         new Admission(
             served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
-    LeaderForwarder leader = new LeaderForwarder(served, members, admission, this);
-    LeaderLink link = new SimulatedLeaderLink(node, run);
+    LeaderForwarder leader = new LeaderForwarder(served, members, this);
+    link = new SimulatedLeaderLink(node, run);
     Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0);
     access =
         new AccessControl(
-            identities,
-            new AccessControl.Port(true, false, true, name -> !name.nodes().isEmpty()),
-            _ -> {});
+            identities, new AccessControl.Port(true, false, true, name -> !name.nodes().isEmpty()));
     budgetUse = new BudgetUse(node.id(), budget);
-    commands = new CommandService(served, members, admission, null, node.world()::nextSession);
-    store =
-        keys == null
-            ? null
-            : new StoreService(served, keys, admission, commands, leader, link, this);
+    commands = new CommandService(served, admission, null, node.world()::nextSession);
+    store = keys == null ? null : new StoreService(keys, commands, leader, link, this);
+    users = new UserService(commands, _ -> {}, leader, identities.logins(), this, _ -> {});
   }
 
   /// Starts the node's own work, such as ending expired leases.
@@ -124,6 +128,23 @@ public final class SimulatedServices implements Background {
 
   public CommandService commands() {
     return commands;
+  }
+
+  /// Changes the users, through the leader.
+  public CompletableFuture<Boolean> change(Caller caller, UserChange change) {
+    return users.change(
+        caller, change, () -> true, to -> link.send(to, (at, it) -> at.change(it, change)));
+  }
+
+  /// Takes the request of a node that joins or has moved.
+  public CompletableFuture<?> register(
+      MemberRequest request, long incarnation, boolean isPassedOn) {
+    SortedMap<NodeId, Address> addresses = new TreeMap<>(run.memberAddresses());
+    addresses.put(node.id(), node.address());
+    MemberService members =
+        new MemberService("", run.served, addresses, link, run::learnAddress, this);
+    return start(
+        () -> members.changeThroughAnyNode("", request, incarnation, isPassedOn).thenRun(() -> {}));
   }
 
   public StoreService store() {
@@ -189,6 +210,7 @@ public final class SimulatedServices implements Background {
   public static RequestException problem(Throwable failure) {
     return switch (RequestException.unwrap(failure)) {
       case RequestException problem -> problem;
+      case CancellationException cancelled -> RequestException.of(cancelled);
       case Throwable fault -> throw new Violation("service: " + Violation.text(fault), fault);
     };
   }

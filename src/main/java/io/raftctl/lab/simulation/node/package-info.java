@@ -2,7 +2,7 @@
 ///
 /// ```
 /// SimulatedNode -> NodeRun -> NodeLoop, SegmentedLog       production code
-///       |             \-> SimulatedServices -> ServedRun   the service layer
+///       |             \-> SimulatedServices -> ObservedNode the service layer
 /// MachineClock, SimulatedMemory, DiskTrouble, DiskRot
 /// ```
 ///

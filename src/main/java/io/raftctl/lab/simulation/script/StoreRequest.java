@@ -25,7 +25,11 @@ public enum StoreRequest {
   USER,
 
   /// From now on, leaders keep the history until their memory is short, which is soon.
-  HISTORY;
+  HISTORY,
+  /// Sends several puts on one stream.
+  STREAM,
+  /// Watches keys for a second, as a client of `/kv` does.
+  EVENTS;
 
   /// The word for it in a script.
   String word() {

@@ -141,7 +141,7 @@ public final class JsonGateway {
     }
     if (description.getType().clientSendsOneMessage()) {
       messages = List.of(messages.isEmpty() ? empty : messages.getFirst());
-      method.logAct(access, request.client(), caller, messages.getFirst());
+      method.logAct(report, messages.getFirst());
     }
     boolean isStream = !description.getType().serverSendsOneMessage();
     JsonReplies<A> replies = new JsonReplies<>(isStream, report, requirement::remove);

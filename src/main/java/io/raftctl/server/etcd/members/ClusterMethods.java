@@ -83,12 +83,10 @@ public record ClusterMethods(
   private MemberListResponse list(Caller caller, MemberListRequest request)
       throws InterruptedException {
     if (request.getLinearizable()) {
-      var _ =
-          Blocking.await(
-              leader.read(
-                  caller,
-                  (timeout, done, failed) -> served.node().state(timeout, done::complete, failed),
-                  null));
+      LeaderForwarder.Local<Boolean> confirmation =
+          (timeout, done, failed) ->
+              served.node().confirm(timeout, () -> done.complete(true), failed);
+      var _ = Blocking.await(leader.read(caller, confirmation, null));
     }
     attributes.refresh();
     return MemberListResponse.newBuilder()
@@ -155,7 +153,7 @@ public record ClusterMethods(
                     attributes.refresh();
                     MemberRequest request = decode.apply(new MemberChange(served));
                     Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
-                    switch (service.attempt(request, limit)) {
+                    switch (Blocking.await(service.attempt(request, limit))) {
                       case Answer.Done _ -> reply.complete(encode.apply(request));
                       case Answer.Denied _ -> throw new RequestException(Refusal.MEMBERS_NOT_READY);
                       case Answer.Unavailable _ when !request.promote().isEmpty() ->

@@ -46,7 +46,7 @@ public final class LeaseExpiry implements AutoCloseable {
     store.read(
         READ_TIMEOUT,
         // There may be many leases, and the thread of the node has other work.
-        keys -> background.after(Duration.ZERO, () -> propose(keys)),
+        keys -> background.soon(() -> propose(keys)),
         _ -> start());
   }
 

@@ -76,7 +76,7 @@ public final class LeaseService {
     return leader.read(
         caller,
         (timeout, state, failed) -> {
-          admission.checkLeases(caller, List.of(id));
+          admission.admitLeases(caller, List.of(id));
           renewal.renew(
               id,
               timeout,
@@ -90,7 +90,7 @@ public final class LeaseService {
 
   /// A stream that renews the lease of each request.
   public RequestStream<Long> keepAlive(Caller caller, ReplyStream<State> client) {
-    admission.checkVoter(caller);
+    caller.entrance().requireVoter(store.status());
     return new KeepAliveStream(id -> caller.renewing().step(now -> renew(now, id)), client);
   }
 
@@ -102,7 +102,7 @@ public final class LeaseService {
             to -> link.timeToLive(to, id, withKeys))
         .thenApply(
             state -> {
-              state.keys.forEach(key -> Admission.checkRead(caller, KeyRange.key(key)));
+              state.keys.forEach(key -> caller.requireRead(KeyRange.key(key)));
               return state;
             });
   }
@@ -125,7 +125,7 @@ public final class LeaseService {
     return new Listing(
         keys.revision(),
         keys.leases().values().stream()
-            .filter(lease -> Admission.mayList(caller, lease))
+            .filter(caller.permissions()::mayList)
             .map(lease -> Map.entry(renewal.left(lease), lease.id()))
             .sorted(Map.Entry.comparingByKey())
             .map(Map.Entry::getValue)
@@ -136,8 +136,6 @@ public final class LeaseService {
   private <A> LeaderForwarder.Local<A> atLeader(Function<KeySpace, A> answer) {
     return (timeout, reply, failed) ->
         store.readAtLeader(
-            timeout,
-            keys -> background.after(Duration.ZERO, () -> reply.complete(answer.apply(keys))),
-            failed);
+            timeout, keys -> background.soon(() -> reply.complete(answer.apply(keys))), failed);
   }
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Keeps the keys from before a compaction for a moment. Watches read their events a little after
 /// the writes, and a compaction right after a write would otherwise end them.
-final class CompactedHistories {
+public final class CompactedHistories {
   /// For this time, a compaction frees no memory.
-  private static final Duration KEPT = Duration.ofSeconds(1);
+  public static final Duration KEPT = Duration.ofSeconds(1);
 
   /// A short history drops its oldest events by itself, and a few large writes replace all of it.
   /// So many of them are kept at most, which take about as much memory as one long history.

@@ -1,58 +1,64 @@
 package io.raftctl.service.store.watch;
 
+import io.raftctl.service.Background;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.StoreException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
-/// Reads the events of some keys, for one thread of this node.
+/// Reads the events of some keys without a stream. One thread at a time reads; any may close it.
 public final class KeyEventReader implements AutoCloseable {
   private final ChangeNotifier notifier;
+  private final Background background;
   private final KeyWatch watch;
-
-  /// Gets a permit each time that there may be events to read.
-  private final Semaphore due = new Semaphore(0);
-
-  private final Runnable onProgress = due::release;
+  private final Runnable wake = this::wake;
+  private volatile CompletableFuture<Boolean> due = new CompletableFuture<>();
 
   /// @param from the first revision to read
-  KeyEventReader(ChangeNotifier notifier, KeyRange keys, long from) {
+  KeyEventReader(ChangeNotifier notifier, Background background, KeyRange keys, long from) {
     this.notifier = notifier;
-    this.watch = new KeyWatch(0, keys, WatchOptions.EVENTS, from, from - 1, _ -> due.release());
-    notifier.onProgress(onProgress);
+    this.background = background;
+    this.watch = new KeyWatch(0, keys, WatchOptions.EVENTS, from, from - 1, _ -> wake());
+    notifier.onProgress(wake);
     notifier.add(keys, watch);
     watch.changed(from);
   }
 
-  /// Waits for events, and returns those of the next revision. If this reader is far behind, it
-  /// returns those of several revisions.
-  ///
-  /// @throws StoreException if the revision was compacted
-  public List<KeyChange> next() throws InterruptedException, StoreException {
-    List<KeyChange> events = List.of();
-    while (events.isEmpty()) {
-      events = next(Duration.ofMinutes(1)).events();
-    }
-    return events;
+  private void wake() {
+    due.complete(true);
   }
 
-  /// The same with a time limit. It may also return early without events, with the revision for a
-  /// progress report.
+  /// Completes when [#read] may have events, or a progress report is due. Actions that depend on it
+  /// must neither block nor use a lock.
+  public CompletableFuture<Boolean> due() {
+    return due;
+  }
+
+  /// The events of the next revision, or of several if this reader is far behind. Without events,
+  /// the result has the revision for a progress report.
   ///
   /// @throws StoreException if the revision was compacted
-  public KeyWatch.Batch next(Duration max) throws InterruptedException, StoreException {
-    var _ = due.tryAcquire(max.toNanos(), TimeUnit.NANOSECONDS);
-    var _ = due.drainPermits();
-    if (!watch.isDue()) {
-      long reported = notifier.reportAll();
-      if (!watch.isDue()) {
-        return new KeyWatch.Batch(Math.max(reported, watch.position()), List.of(), 0);
-      }
-    }
-    return watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN);
+  public KeyWatch.Batch read() throws StoreException {
+    due = new CompletableFuture<>();
+    long reported = watch.isDue() ? 0 : notifier.reportAll();
+    return watch.isDue()
+        ? watch.read(notifier::keysFor, KeyWatch.REPLY_BYTES_MIN)
+        : new KeyWatch.Batch(Math.max(reported, watch.position()), List.of(), 0);
+  }
+
+  /// The next events; none if they were compacted.
+  public CompletableFuture<List<KeyChange>> events() {
+    return due.thenComposeAsync(
+        _ -> {
+          try {
+            List<KeyChange> events = read().events();
+            return events.isEmpty() ? events() : CompletableFuture.completedFuture(events);
+          } catch (StoreException compacted) {
+            return CompletableFuture.completedFuture(List.of());
+          }
+        },
+        background::soon);
   }
 
   /// See [KeyWatch#position].
@@ -60,9 +66,13 @@ public final class KeyEventReader implements AutoCloseable {
     return watch.position();
   }
 
+  /// Does not wait for the notifier, which may be busy.
   @Override
   public void close() {
-    notifier.remove(watch.keys(), watch);
-    notifier.remove(onProgress);
+    background.soon(
+        () -> {
+          notifier.remove(watch.keys(), watch);
+          notifier.remove(wake);
+        });
   }
 }

@@ -24,7 +24,7 @@ final class RepeatedTask {
 
   void request() {
     if (requests.getAndIncrement() == 0) {
-      background.after(Duration.ZERO, this::run);
+      background.soon(this::run);
     }
   }
 
@@ -41,7 +41,7 @@ final class RepeatedTask {
 
   private void runAgainIfRequested(int served) {
     if (requests.addAndGet(-served) != 0) {
-      background.after(Duration.ZERO, this::run);
+      background.soon(this::run);
     }
   }
 }

@@ -18,12 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// its user may no longer read its keys. The methods throw a [RequestException] if the whole stream
 /// has to end, as after the revocation of an access token.
 final class WatchAccess {
-  /// The decision about a new watch.
-  sealed interface Verdict {}
-
-  record Admitted(Permissions permissions) implements Verdict {}
-
-  record Refused(WatchReply.Reason reason) implements Verdict {}
 
   private final Caller caller;
 
@@ -38,29 +32,21 @@ final class WatchAccess {
     this.caller = caller;
   }
 
-  Verdict check(KeyRange keys) {
-    try {
-      Permissions now = caller.proof().permissions(Proof.Use.NEW);
-      if (!now.readable().covers(keys)) {
-        throw new RequestException(Refusal.PERMISSION_DENIED);
-      }
-      return new Admitted(now);
-    } catch (RequestException problem) {
-      Refusal refusal = ofUser(problem);
-      caller.denials().accept(problem);
-      return new Refused(
-          switch (refusal) {
-            case INVALID_LOGIN -> WatchReply.Reason.INVALID_LOGIN;
-            case USER_EMPTY -> WatchReply.Reason.NO_USER;
-            default -> WatchReply.Reason.DENIED;
-          });
+  /// The permissions for a new watch.
+  ///
+  /// @throws RequestException with a [Refusal] if only this watch is refused
+  Permissions admit(KeyRange keys) {
+    Permissions now = caller.proof().permissions(Proof.Use.NEW);
+    if (!now.readable().covers(keys)) {
+      throw new RequestException(Refusal.PERMISSION_DENIED);
     }
+    return now;
   }
 
-  void created(long id, Admitted admitted) {
-    if (admitted.permissions().needAuthOff()) {
+  void created(long id, Permissions admitted) {
+    if (admitted.needAuthOff()) {
       withoutUser.add(id);
-    } else if (!admitted.permissions().equals(sufficient)) {
+    } else if (!admitted.equals(sufficient)) {
       sufficient = null;
     }
   }
@@ -85,17 +71,10 @@ final class WatchAccess {
     try {
       return caller.proof().permissions(Proof.Use.RUNNING);
     } catch (RequestException problem) {
-      var _ = ofUser(problem);
+      if (problem.refusal() == null) {
+        throw problem;
+      }
       return Permissions.NONE;
     }
-  }
-
-  /// Throws the problem unless it is one of Auth.
-  private static Refusal ofUser(RequestException problem) {
-    Refusal refusal = problem.refusal();
-    if (refusal == null) {
-      throw problem;
-    }
-    return refusal;
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.service.store.watch;
 
+import io.raftctl.api.Problem;
 import io.raftctl.store.request.KeyChange;
 import java.util.List;
 
@@ -12,16 +13,7 @@ public sealed interface WatchReply {
   record Created(long id, long revision) implements WatchReply {}
 
   /// A watch was not created.
-  record Refused(long revision, Reason reason) implements WatchReply {}
-
-  enum Reason {
-    DENIED,
-    INVALID_LOGIN,
-    NO_USER,
-    EMPTY_RANGE,
-    DUPLICATE_ID,
-    NO_MEMORY
-  }
+  record Refused(long revision, Problem reason) implements WatchReply {}
 
   /// @param revision the client has all events up to it
   /// @param events they have a previous value only if the client is to get it

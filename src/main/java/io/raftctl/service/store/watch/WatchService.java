@@ -1,6 +1,5 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
@@ -22,19 +21,15 @@ public final class WatchService {
   private static final long REPLY_BYTES_MIN = 4 << 10;
 
   private final ReplicatedStore store;
-  private final Admission admission;
   private final Supplier<WatchStarts> starts;
   private final Background background;
   private final ChangeNotifier notifier;
   private final Set<WatchStream> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
-  public WatchService(
-      ReplicatedStore store,
-      Admission admission,
-      Supplier<WatchStarts> starts,
-      Background background) {
+  public WatchService(ReplicatedStore store, Supplier<WatchStarts> starts, Background background) {
+
     this.store = store;
-    this.admission = admission;
+
     this.starts = starts;
     this.background = background;
     this.notifier =
@@ -49,7 +44,7 @@ public final class WatchService {
 
   /// Opens a stream for any number of watches.
   public RequestStream<WatchRequest> open(Caller caller, ReplyStream<WatchReply> client) {
-    admission.checkVoter(caller);
+    caller.entrance().requireVoter(store.status());
     WatchStream stream =
         new WatchStream(
             store,
@@ -66,14 +61,14 @@ public final class WatchService {
 
   /// The revision after which a watch without a stream begins ([WatchStarts#revision]).
   public CompletableFuture<Long> start(Caller caller, KeyRange keys) {
-    Admission.checkRead(caller, keys);
+    caller.requireRead(keys);
     return starts.get().revision();
   }
 
   /// Reads the events of some keys from a revision on. The caller has checked the client's
   /// permission for them, and must close the reader.
   public KeyEventReader reader(KeyRange keys, long from) {
-    return new KeyEventReader(notifier, keys, from);
+    return new KeyEventReader(notifier, background, keys, from);
   }
 
   /// As in etcd, a client that is late gets much of the history in one reply. But all streams

@@ -1,8 +1,11 @@
 package io.raftctl.service.store.watch;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
+import io.raftctl.service.Permissions;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -51,6 +54,16 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// A busy stream pauses this long for each reply of its last turn, and 20 ms at most. More events
   /// then share each reply.
   private static final Duration PAUSE_PER_REPLY = Duration.ofNanos(100_000);
+
+  // Clients of etcd get these messages as they are.
+  private static final Problem EMPTY_RANGE =
+      new Problem(ErrorCode.INVALID, "mvcc: watcher range is empty", "");
+  private static final Problem DUPLICATE_ID =
+      new Problem(ErrorCode.INVALID, "mvcc: duplicate watch ID provided on the WatchStream", "");
+  private static final Problem NO_MEMORY =
+      Problem.unavailable(
+          "rpc error: code = ResourceExhausted desc = the node has no memory left for this watch",
+          "");
 
   private final ReplicatedStore store;
   private final WatchStarts starts;
@@ -299,32 +312,38 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private void create(WatchRequest.Create wanted, @Nullable CompletableFuture<Long> newest) {
     // If no leader has answered, the stream ends. Clients then ask again, or ask another node.
     long now = newest == null ? store.keysOrNone().revision() : newest.join();
-    WatchAccess.Verdict verdict = access.check(wanted.keys());
-    wasLoginRefused = verdict.equals(new WatchAccess.Refused(WatchReply.Reason.INVALID_LOGIN));
-    switch (verdict) {
-      case WatchAccess.Refused(WatchReply.Reason reason) -> refuse(reason);
-      case WatchAccess.Admitted admitted -> {
-        if (wanted.keys().isEmpty()) {
-          refuse(WatchReply.Reason.EMPTY_RANGE);
-        } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
-          refuse(WatchReply.Reason.DUPLICATE_ID);
-        } else {
-          begin(wanted, admitted, now);
-        }
+    Permissions admitted;
+    try {
+      admitted = access.admit(wanted.keys());
+    } catch (RequestException problem) {
+      if (problem.refusal() == null) {
+        throw problem;
       }
+      caller.denials().accept(problem);
+      wasLoginRefused = problem.refusal() == Refusal.INVALID_LOGIN;
+      refuse(problem.problem());
+      return;
+    }
+    wasLoginRefused = false;
+    if (wanted.keys().isEmpty()) {
+      refuse(EMPTY_RANGE);
+    } else if (wanted.id() != 0 && usedIds.containsKey(wanted.id())) {
+      refuse(DUPLICATE_ID);
+    } else {
+      begin(wanted, admitted, now);
     }
   }
 
-  private void refuse(WatchReply.Reason reason) {
+  private void refuse(Problem reason) {
     client.send(new WatchReply.Refused(store.keysOrNone().revision(), reason));
   }
 
   /// @param now the newest revision
-  private void begin(WatchRequest.Create wanted, WatchAccess.Admitted admitted, long now) {
+  private void begin(WatchRequest.Create wanted, Permissions admitted, long now) {
     long bytes = WATCH_BYTES + wanted.keys().start().length() + wanted.keys().end().length();
     Hold memory = caller.memory().account().tryTake(Share.WATCHES, bytes);
     if (memory == null) {
-      refuse(WatchReply.Reason.NO_MEMORY);
+      refuse(NO_MEMORY);
       return;
     }
     long from = isOnlyNew(wanted) ? now + 1 : wanted.from();

@@ -1,4 +1,4 @@
-package io.raftctl.client.stream;
+package io.raftctl.client.stream.logic;
 
 import io.raftctl.api.CommandSize;
 import java.time.Duration;
@@ -6,7 +6,7 @@ import java.time.Duration;
 /// The time that a node may take to connect or to answer before another one is asked.
 ///
 /// It doubles after each node that did not answer, up to a limit, so that a slow cluster is not
-/// flooded with repeated requests. Times are those of `System.nanoTime`.
+/// flooded with repeated requests.
 final class StreamTimeouts {
   private static final Duration FIRST_MAX = Duration.ofSeconds(3);
   private static final int DOUBLED_MAX = 4;

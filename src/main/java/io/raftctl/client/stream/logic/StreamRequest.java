@@ -1,4 +1,4 @@
-package io.raftctl.client.stream;
+package io.raftctl.client.stream.logic;
 
 import io.raftctl.client.Outcome;
 import java.util.function.Consumer;
@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 ///
 /// @param sequence its number in the session, which also gives its order
 /// @param readOnly it never enters the log, so it keeps no order
-/// @param deadlineNanos on the clock of `System.nanoTime`
-record StreamRequest(
+/// @param deadlineNanos by [StreamSender.Network#nanos]
+public record StreamRequest(
     long sequence,
     byte[] command,
     boolean readOnly,

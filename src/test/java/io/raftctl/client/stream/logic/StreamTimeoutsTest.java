@@ -1,4 +1,4 @@
-package io.raftctl.client.stream;
+package io.raftctl.client.stream.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,6 @@
-package io.raftctl.client.stream;
+package io.raftctl.client.stream.logic;
 
+import io.raftctl.client.stream.logic.StreamSender.Sending;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,10 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// A request is in `waiting`, `sent` or `refused` until its outcome is known. One thread owns this;
 /// it does no input or output.
 final class InFlight {
-  /// A request to be sent.
-  ///
-  /// @param after the command that must have been handled before this one, or 0
-  record Sending(StreamRequest request, long after) {}
 
   private static final long NONE = Long.MAX_VALUE;
 

@@ -1,8 +1,8 @@
-package io.raftctl.client.stream;
+package io.raftctl.client.stream.logic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.client.stream.InFlight.Sending;
+import io.raftctl.client.stream.logic.StreamSender.Sending;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
