@@ -804,8 +804,8 @@
                 <arg>-J-Xms1g</arg>
                 <arg>-J-Xmn500m</arg>
                 <arg>-J${jvm.options}</arg>
-                <!-- No warnings about class files of libraries that name missing annotations. -->
-                <arg>-Xlint:all,-classfile</arg>
+                <!-- No warnings about missing annotations of libraries, or about serialization, which raftctl never uses. -->
+                <arg>-Xlint:all,-classfile,-serial</arg>
                 <arg>${lint.verdict}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

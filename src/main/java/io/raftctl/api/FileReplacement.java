@@ -28,9 +28,9 @@ public final class FileReplacement implements AutoCloseable {
   /// Not a channel: an interrupt would close it.
   private final FileOutputStream content;
 
-  private final Thread atExit;
+  private final AtExit atExit;
 
-  private FileReplacement(Path target, Path temporary, FileOutputStream content, Thread atExit) {
+  private FileReplacement(Path target, Path temporary, FileOutputStream content, AtExit atExit) {
     this.target = target;
     this.temporary = temporary;
     this.content = content;
@@ -54,13 +54,11 @@ public final class FileReplacement implements AutoCloseable {
     Path temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
     Files.createFile(temporary, attributes); // Unlike the next line, it tells why it fails.
     FileOutputStream content = new FileOutputStream(temporary.toFile());
-    Thread atExit = new Thread(() -> deleteQuietly(temporary), "end of " + temporary);
-    try {
-      Runtime.getRuntime().addShutdownHook(atExit);
-    } catch (IllegalStateException e) {
+    AtExit atExit = new AtExit("end of " + temporary, () -> temporary.toFile().delete());
+    if (!atExit.set()) {
       content.close();
       Files.delete(temporary);
-      throw new IOException("this process is ending", e);
+      throw new IOException("this process is ending");
     }
     return new FileReplacement(target, temporary, content, atExit);
   }
@@ -75,14 +73,6 @@ public final class FileReplacement implements AutoCloseable {
       at = at.resolveSibling(Files.readSymbolicLink(at));
     }
     return at;
-  }
-
-  private static void deleteQuietly(Path temporary) {
-    try {
-      Files.deleteIfExists(temporary);
-    } catch (IOException e) {
-      // The process is ending, so it reports nothing more.
-    }
   }
 
   /// Takes the new content. Unbuffered.
@@ -128,15 +118,7 @@ public final class FileReplacement implements AutoCloseable {
       content.close();
     } finally {
       Files.deleteIfExists(temporary);
-      removeHook();
-    }
-  }
-
-  private void removeHook() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException e) {
-      // The process is ending, and the hook runs.
+      var _ = atExit.unset();
     }
   }
 }

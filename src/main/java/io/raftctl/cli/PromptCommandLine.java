@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.Subcommand;
@@ -9,7 +10,6 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Wording;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.script.CommandLine;
 import io.raftctl.lab.script.ShellFaults;
@@ -104,7 +104,7 @@ final class PromptCommandLine implements CommandLine {
   }
 
   @Override
-  public void check(List<String> words) throws ClusterException {
+  public void check(List<String> words) {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     PrintStream unseen = new PrintStream(said, true, UTF_8);
     Subcommand command = Objects.requireNonNull(Subcommands.create(words.getFirst()));

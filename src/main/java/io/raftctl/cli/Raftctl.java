@@ -1,6 +1,8 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
@@ -8,8 +10,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.script.Nearest;
 import io.raftctl.lab.script.ProcessCluster;
 import io.raftctl.process.RawText;

@@ -3,13 +3,13 @@ package io.raftctl.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.Load;
 import io.raftctl.lab.benchmark.LoadRun;
@@ -29,7 +29,6 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
-import io.raftctl.server.StartException;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.statemachine.exec.ExecSettings;
 import java.io.ByteArrayInputStream;
@@ -120,7 +119,7 @@ final class TrainCacheCommand extends Subcommand {
         trainForCommands(data, FOR_TLS.equals(kind.getValue()));
       }
       return ExitCode.DONE;
-    } catch (StartException | ClusterException e) {
+    } catch (ClusterException e) {
       return report.failed(String.valueOf(e.getMessage()), "");
     } finally {
       delete(data);
@@ -130,7 +129,7 @@ final class TrainCacheCommand extends Subcommand {
   /// Two nodes, so that the classes for elections and messages between nodes are recorded too. They
   /// use plain text first, and then TLS.
   private static void trainForNodes(Path data, int requests)
-      throws StartException, ClusterException, IOException, InterruptedException {
+      throws IOException, InterruptedException {
     Ports ports = Ports.firstFree(Ports.anyBase(), 2, _ -> false);
     TlsIdentity identity = newIdentity(data.resolve("certs"));
     NodeTls tls = new NodeTls(identity, NodeTls.Mode.ACCEPT);
@@ -151,7 +150,7 @@ final class TrainCacheCommand extends Subcommand {
     }
   }
 
-  private static NodeServer start(NodeSettings settings) throws StartException {
+  private static NodeServer start(NodeSettings settings) {
     return NodeServer.start(settings, (ExecSettings) null, ForegroundNode.pages(settings), _ -> {});
   }
 
@@ -184,8 +183,7 @@ final class TrainCacheCommand extends Subcommand {
         _ -> {});
   }
 
-  private static void runCommandsOfNodes(String endpoint, Path data, TlsIdentity identity)
-      throws ClusterException {
+  private static void runCommandsOfNodes(String endpoint, Path data, TlsIdentity identity) {
     Console console = quiet(endpoint, data).withCertificates(identity);
     runCommands(console);
     Raftctl raftctl = new Raftctl(console);
@@ -198,11 +196,11 @@ final class TrainCacheCommand extends Subcommand {
         List.of("node", "--listen", endpoint, "--http", endpoint, "--data-dir", data + "/refused"));
   }
 
-  private static void trainForCommands(Path data, boolean tls) throws ClusterException {
+  private static void trainForCommands(Path data, boolean tls) {
     ClusterPlan plan =
         new ClusterPlan(
                 "train",
-                ClusterDirectory.of(data.resolve("cluster")),
+                new ClusterDirectory(data.resolve("cluster")),
                 OptionalInt.of(1),
                 OptionalInt.empty(),
                 true,
@@ -247,7 +245,7 @@ final class TrainCacheCommand extends Subcommand {
     return new NodeId(String.valueOf(index + 1));
   }
 
-  private static void runCommands(Console console) throws ClusterException {
+  private static void runCommands(Console console) {
     Raftctl raftctl = new Raftctl(console);
     awaitLeader(raftctl, LEADER_TIME_MAX);
     TYPICAL_COMMANDS.forEach(raftctl::run);
@@ -255,7 +253,7 @@ final class TrainCacheCommand extends Subcommand {
 
   /// Without a leader, each command would only wait for one, and the cache would lack the classes
   /// that the commands need.
-  static void awaitLeader(Raftctl raftctl, Duration atMost) throws ClusterException {
+  static void awaitLeader(Raftctl raftctl, Duration atMost) {
     Deadline deadline = Deadline.after(atMost);
     while (raftctl.run(List.of("status")) != ExitCode.DONE) {
       if (deadline.isOver()) {

@@ -3,6 +3,7 @@ package io.raftctl.client;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
@@ -51,7 +52,7 @@ public final class AdminClient {
   }
 
   /// The first conclusive status of the cluster, or else the best one.
-  public ClusterStatus status() throws ClusterException {
+  public ClusterStatus status() {
     return Survey.status(endpoints, cluster.deadline());
   }
 
@@ -62,7 +63,7 @@ public final class AdminClient {
   /// @return the cluster with its new leader, which may be another node than the target
   /// @throws ClusterException with [ErrorCode#INDETERMINATE] if the leader may have got the
   ///   request, and no new leader is known in time
-  public ClusterStatus transfer(@Nullable String target) throws ClusterException {
+  public ClusterStatus transfer(@Nullable String target) {
     Deadline deadline = cluster.deadline();
     long before = Survey.status(endpoints, deadline).term();
     var _ = cluster.callLeader(Kind.READ, deadline, node -> requestTransfer(node, target));
@@ -88,8 +89,7 @@ public final class AdminClient {
 
   /// A missing or unexpected answer counts as an acceptance, because the status of the cluster
   /// shows whether another node leads.
-  private static String requestTransfer(NodeClient node, @Nullable String target)
-      throws ClusterException {
+  private static String requestTransfer(NodeClient node, @Nullable String target) {
     JsonObject request = new JsonObject(target == null ? Map.of() : Map.of("target", target));
     request.put("timeoutMillis", Math.max(1, node.deadline().remaining().toMillis()));
     try {
@@ -103,7 +103,7 @@ public final class AdminClient {
   }
 
   /// The members of the cluster, according to its leader's log.
-  public Members members() throws ClusterException {
+  public Members members() {
     return cluster.callLeader(Kind.READ, cluster.deadline(), NodeClient::members);
   }
 
@@ -113,7 +113,7 @@ public final class AdminClient {
   ///
   /// @throws ClusterException with [ErrorCode#INDETERMINATE] if an attempt may have been accepted,
   ///   and none was done
-  public Members changeMembers(Members.Change change) throws ClusterException {
+  public Members changeMembers(Members.Change change) {
     Map<String, String> fields =
         Map.of(
             "add", String.join(",", change.add()),
@@ -128,15 +128,14 @@ public final class AdminClient {
     }
   }
 
-  private <T> T change(Kind kind, String path, Map<String, ?> fields, NodeClient.Parser<T> parser)
-      throws ClusterException {
+  private <T> T change(Kind kind, String path, Map<String, ?> fields, NodeClient.Parser<T> parser) {
     return cluster.callLeader(
         kind,
         cluster.deadline(),
         node -> node.change(path, NodeClient.timed(node.deadline(), fields), parser));
   }
 
-  public TokenList tokens() throws ClusterException {
+  public TokenList tokens() {
     try {
       return cluster.callLeader(
           Kind.READ, cluster.deadline(), node -> node.get("/v1/tokens", TokenList::of));
@@ -148,8 +147,7 @@ public final class AdminClient {
   /// Adds an access token. The cluster gets its hash instead of its text.
   ///
   /// @param token its name, roles and prefix
-  public TokenList createToken(String hash, TokenList.Token token, @Nullable Duration lifetime)
-      throws ClusterException {
+  public TokenList createToken(String hash, TokenList.Token token, @Nullable Duration lifetime) {
     String roles = String.join(",", token.roles());
     Map<String, Object> fields =
         new TreeMap<>(
@@ -160,11 +158,11 @@ public final class AdminClient {
     return changeTokens("/v1/tokens", fields);
   }
 
-  public TokenList revokeToken(String id) throws ClusterException {
+  public TokenList revokeToken(String id) {
     return changeTokens("/v1/tokens/revoke", Map.of("id", id));
   }
 
-  private TokenList changeTokens(String path, Map<String, ?> fields) throws ClusterException {
+  private TokenList changeTokens(String path, Map<String, ?> fields) {
     Map<String, Object> request = new TreeMap<>(fields);
     request.put("requestId", new ClientSession().next().toString());
     try {
@@ -176,7 +174,7 @@ public final class AdminClient {
   }
 
   private ClusterException lacking(String lacks, ClusterException e) {
-    return e.problem().code() == ErrorCode.NOT_FOUND
+    return e.is(ErrorCode.NOT_FOUND)
         ? upgradeNeeded(lacks, tooOld("a node runs an earlier release", lacks))
         : e;
   }
@@ -208,7 +206,7 @@ public final class AdminClient {
   }
 
   /// Requests from the leader a snapshot of everything that is committed now.
-  public SnapshotStream snapshot() throws ClusterException {
+  public SnapshotStream snapshot() {
     return cluster.callLeader(
         Kind.SNAPSHOT,
         cluster.deadline(),
@@ -221,11 +219,11 @@ public final class AdminClient {
   public record Reached(Address endpoint, NodeReport report) {}
 
   /// @param selector an id, `leader` or `follower`; null for the most up-to-date node
-  public Reached reach(@Nullable String selector) throws ClusterException {
+  public Reached reach(@Nullable String selector) {
     return reachAt(selector == null ? furthest(List.of()) : locate(selector, cluster.deadline()));
   }
 
-  public Reached reachAt(Address endpoint) throws ClusterException {
+  public Reached reachAt(Address endpoint) {
     try {
       return new Reached(endpoint, endpoints.node(endpoint, cluster.deadline()).status());
     } catch (ClusterException e) {
@@ -241,7 +239,7 @@ public final class AdminClient {
   /// commands. A follower alone may not have the newest commit index yet.
   ///
   /// @param avoided nodes to choose only if no other one answers
-  public Address furthest(List<Address> avoided) throws ClusterException {
+  public Address furthest(List<Address> avoided) {
     Deadline deadline = cluster.deadline();
     List<Address> others = endpoints.all().stream().filter(it -> !avoided.contains(it)).toList();
     Address furthest =
@@ -251,7 +249,7 @@ public final class AdminClient {
 
   /// The address of a node from here: the endpoint that answers as this node, or else the address
   /// that the cluster knows.
-  private Address locate(String selector, Deadline deadline) throws ClusterException {
+  private Address locate(String selector, Deadline deadline) {
     String id = NodeSelector.WORDS.contains(selector) ? select(selector, deadline).id() : selector;
     try {
       return Survey.first(endpoints, it -> it.id().equals(id), deadline.atMost(LOCATE_MAX));
@@ -269,7 +267,7 @@ public final class AdminClient {
     }
   }
 
-  private ClusterStatus.Row select(String selector, Deadline deadline) throws ClusterException {
+  private ClusterStatus.Row select(String selector, Deadline deadline) {
     if (selector.equals(NodeSelector.ALL)) {
       throw ClusterException.usage(
           "'all' names several nodes, and one is needed",
@@ -281,7 +279,7 @@ public final class AdminClient {
 
   /// The ids that the words select, each once. An id selects itself, even if no node has it. The
   /// cluster is queried only if there are other words.
-  public List<String> ids(List<String> words) throws ClusterException {
+  public List<String> ids(List<String> words) {
     Set<String> ids = new LinkedHashSet<>();
     for (String word : words) {
       boolean selects = NodeSelector.WORDS.contains(word);
@@ -292,7 +290,7 @@ public final class AdminClient {
 
   /// Committed entries of one node from `from` on, as many as it gives at once; none if nothing is
   /// committed there within `wait`, which is added to the time limit.
-  public List<LogEntry> log(Address node, long from, Duration wait) throws ClusterException {
+  public List<LogEntry> log(Address node, long from, Duration wait) {
     return endpoints.node(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
   }
 
@@ -313,7 +311,7 @@ public final class AdminClient {
 
   /// The last events of all nodes, and then the state of each node, as JSON objects
   /// (docs/test/events.md).
-  public List<JsonObject> events() throws ClusterException {
+  public List<JsonObject> events() {
     ResumingReader reader = reader(furthest(List.of()), null);
     try {
       return reader.next(node -> endpoints.node(node, cluster.deadline()).events());
@@ -325,22 +323,19 @@ public final class AdminClient {
   /// Cuts or heals every link of a node.
   ///
   /// @param time the time after which the node ends the cut; null for none
-  public BlockedLinks setLinks(String node, boolean blocked, @Nullable Duration time)
-      throws ClusterException {
+  public BlockedLinks setLinks(String node, boolean blocked, @Nullable Duration time) {
     return setLinks(node, blocked, Map.of("node", node), time);
   }
 
   /// Cuts or heals the link from one node to another, in this direction.
-  public BlockedLinks setLink(String from, String to, boolean blocked, @Nullable Duration time)
-      throws ClusterException {
+  public BlockedLinks setLink(String from, String to, boolean blocked, @Nullable Duration time) {
     return setLinks(from, blocked, Map.of("from", from, "to", to), time);
   }
 
   /// Sends the request to the node itself, since its peers may not reach it. If it cannot be found
   /// or does not answer from here, each other node is asked to pass the request on.
   private BlockedLinks setLinks(
-      String node, boolean blocked, Map<String, String> links, @Nullable Duration time)
-      throws ClusterException {
+      String node, boolean blocked, Map<String, String> links, @Nullable Duration time) {
     Deadline deadline = cluster.deadline();
     List<Address> order = new ArrayList<>(endpoints.all());
     Address direct = null;
@@ -357,7 +352,7 @@ public final class AdminClient {
       try {
         return endpoints.node(endpoint, deadline).setLinks(blocked, links, time);
       } catch (AttemptException e) {
-        boolean isUnknown = e.problem().code() == ErrorCode.INDETERMINATE;
+        boolean isUnknown = e.is(ErrorCode.INDETERMINATE);
         if (!(isUnknown || e.failure().isTemporary())
             || (endpoint.equals(direct) && e.failure().answered())) {
           throw e;

@@ -3,6 +3,7 @@ package io.raftctl.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
@@ -19,6 +20,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A client of the whole cluster: finds the leader, sends requests to it, and repeats them.
@@ -33,16 +35,6 @@ public final class ClusterClient {
   /// The number of times that an expired session is renewed for one command. If all of the new
   /// sessions have expired as well, another one would not help.
   private static final int RENEWALS_MAX = 3;
-
-  /// One attempt at one node.
-  public interface Call<T> {
-    T to(NodeClient node) throws ClusterException;
-  }
-
-  /// Finds the node for the next attempt.
-  private interface Search {
-    LeaderSearch.Result in(String cluster) throws ClusterException;
-  }
 
   private final Endpoints endpoints;
   private final Duration timeout;
@@ -110,7 +102,7 @@ public final class ClusterClient {
       ClientSession mine = Objects.requireNonNull(session.get());
       RequestId id = mine.next();
       Retries retries = new Retries(Kind.COMMAND, timeout, deadline.nanos(), bytes);
-      Call<Done> call =
+      Function<NodeClient, Done> call =
           node -> {
             mine.learn(retries.commitIndex());
             JsonObject request = NodeClient.timed(node.deadline(), Map.of(field, command));
@@ -125,9 +117,7 @@ public final class ClusterClient {
         return done;
       } catch (ClusterException e) {
         Outcome outcome = mine.giveUp(id, e.problem());
-        if (e.problem().code() != ErrorCode.EXPIRED
-            || renewals == RENEWALS_MAX
-            || deadline.isOver()) {
+        if (!e.is(ErrorCode.EXPIRED) || renewals == RENEWALS_MAX || deadline.isOver()) {
           return outcome;
         }
         session.set(new ClientSession()); // Nothing of the old session can be applied any more.
@@ -136,15 +126,15 @@ public final class ClusterClient {
   }
 
   /// Reads linearizably.
-  public ReadReply read(String command) throws ClusterException {
+  public ReadReply read(String command) {
     return read(command, "linearizable");
   }
 
   /// @param consistency `linearizable`, `lease`, or `stale` for the state of the first node that
   ///   answers, however old it is
-  public ReadReply read(String command, String consistency) throws ClusterException {
+  public ReadReply read(String command, String consistency) {
     Deadline deadline = deadline();
-    Call<ReadReply> query = node -> node.query(command, consistency);
+    Function<NodeClient, ReadReply> query = node -> node.query(command, consistency);
     return consistency.equals("stale")
         ? callAnyNode(deadline, query)
         : callLeader(Kind.READ, deadline, query);
@@ -156,7 +146,7 @@ public final class ClusterClient {
   ///   [RequestStatus.Forgotten] then, although the request never was in a log
   /// @param cancel whether to ensure that the request can no longer be applied, unless it was
   ///   applied before
-  public RequestStatus outcome(RequestId id, long since, boolean cancel) throws ClusterException {
+  public RequestStatus outcome(RequestId id, long since, boolean cancel) {
     Map<String, Object> query =
         Map.of("requestId", id.toString(), "since", since, "cancel", cancel);
     try {
@@ -178,28 +168,29 @@ public final class ClusterClient {
 
   /// Reads from the first endpoint that answers, also if no leader is known. If the node refuses
   /// for the moment, because it is busy or has just started, the read is repeated.
-  public <T> T callAnyNode(Deadline deadline, Call<T> call) throws ClusterException {
+  public <T> T callAnyNode(Deadline deadline, Function<NodeClient, T> call) {
     Retries retries = new Retries(Kind.READ, timeout, deadline.nanos(), 0);
     return run(retries, _ -> new Found(Survey.first(endpoints, _ -> true, deadline), "", -1), call);
   }
 
   /// Finds the leader and calls it, and repeats this until the call is answered or given up.
-  public <T> T callLeader(Kind kind, Deadline deadline, Call<T> call) throws ClusterException {
+  public <T> T callLeader(Kind kind, Deadline deadline, Function<NodeClient, T> call) {
     Retries retries = new Retries(kind, timeout, deadline.nanos(), 0);
     return run(retries, cluster -> searchLeader(cluster, deadline), call);
   }
 
-  private <T> T run(Retries retries, Search search, Call<T> call) throws ClusterException {
+  private <T> T run(
+      Retries retries, Function<String, LeaderSearch.Result> search, Function<NodeClient, T> call) {
     Retries.Step step = retries.begin(answered, System.nanoTime());
     answered = null;
     while (true) {
       switch (step) {
         case Retries.Search(String cluster) ->
-            step = retries.searched(search.in(cluster), System.nanoTime());
+            step = retries.searched(search.apply(cluster), System.nanoTime());
         case Retries.Send(Found to, long limit) -> {
           try {
             T result =
-                call.to(
+                call.apply(
                     new NodeClient(
                         to.node(),
                         endpoints.credentials(),
@@ -234,7 +225,7 @@ public final class ClusterClient {
   }
 
   /// False if this thread is interrupted.
-  static boolean pause(Duration time) {
+  public static boolean pause(Duration time) {
     try {
       Thread.sleep(time);
       return true;

@@ -18,7 +18,7 @@ public final class LogFeed {
 
   /// The next entries, as many as a node gives at once; none if nothing more is committed within
   /// `wait`.
-  public List<LogEntry> next(Duration wait) throws ClusterException {
+  public List<LogEntry> next(Duration wait) {
     // After a failure, the next node answers at once, which ends the outage.
     List<LogEntry> entries =
         reader.next(node -> admin.log(node, next, reader.isInOutage() ? Duration.ZERO : wait));

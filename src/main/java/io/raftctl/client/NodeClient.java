@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
@@ -51,8 +52,7 @@ public record NodeClient(
 
   /// @throws ClusterException if no client can use the address, which release 0.1.0 has accepted
   ///   for members
-  public static NodeClient at(String address, ClientCredentials credentials, Duration timeout)
-      throws ClusterException {
+  public static NodeClient at(String address, ClientCredentials credentials, Duration timeout) {
     try {
       return new NodeClient(Address.parseEndpoint(address), credentials, Deadline.after(timeout));
     } catch (IllegalArgumentException e) {
@@ -61,7 +61,7 @@ public record NodeClient(
     }
   }
 
-  public NodeReport status() throws ClusterException {
+  public NodeReport status() {
     return get("/v1/status", NodeClient::report);
   }
 
@@ -72,7 +72,7 @@ public record NodeClient(
   /// Reads the state machine.
   ///
   /// @param consistency `linearizable`, `lease` or `stale`
-  public ReadReply query(String command, String consistency) throws ClusterException {
+  public ReadReply query(String command, String consistency) {
     return read(
         "/v1/read",
         timed(end, Map.of("command", command, "consistency", consistency)),
@@ -80,20 +80,20 @@ public record NodeClient(
   }
 
   /// The members by the node's own log.
-  public Members members() throws ClusterException {
+  public Members members() {
     return get("/v1/members", Members::of);
   }
 
   /// Cuts or heals links. If they are those of another node, this one passes the request on.
   ///
   /// @param links `node`, or `from` and `to`; empty for all links of this node
-  public BlockedLinks setLinks(boolean blocked, Map<String, String> links) throws ClusterException {
+  public BlockedLinks setLinks(boolean blocked, Map<String, String> links) {
     return setLinks(blocked, links, null);
   }
 
   /// @param time the time after which the node ends the cut; null for none
-  public BlockedLinks setLinks(boolean blocked, Map<String, String> links, @Nullable Duration time)
-      throws ClusterException {
+  public BlockedLinks setLinks(
+      boolean blocked, Map<String, String> links, @Nullable Duration time) {
     try {
       return change(blocked ? "/v1/block" : "/v1/unblock", lasting(links, time), BlockedLinks::of);
     } catch (AttemptException e) {
@@ -108,7 +108,7 @@ public record NodeClient(
   /// Delays the messages that the node sends.
   ///
   /// @param time the time after which the node ends the delay; null for none
-  public void delay(Duration by, @Nullable Duration time) throws ClusterException {
+  public void delay(Duration by, @Nullable Duration time) {
     var _ = change("/v1/delay", lasting(Map.of("delayMillis", by.toMillis()), time), json -> json);
   }
 
@@ -122,7 +122,7 @@ public record NodeClient(
 
   /// Committed entries from `from` on, as many as the node gives at once; none if nothing is
   /// committed there within `wait`.
-  public List<LogEntry> log(long from, Duration wait) throws ClusterException {
+  public List<LogEntry> log(long from, Duration wait) {
     Answered answer = get("/v1/log?from=" + from + "&waitMillis=" + wait.toMillis());
     List<LogEntry> entries = new ArrayList<>();
     for (String line : lines(answer)) {
@@ -132,7 +132,7 @@ public record NodeClient(
   }
 
   /// The events that the nodes have kept, and then the state of each node (docs/test/events.md).
-  List<JsonObject> events() throws ClusterException {
+  List<JsonObject> events() {
     return lines(get("/v1/events?follow=false")).stream()
         .filter(line -> line.startsWith("data: {")) // Other data are only a time.
         .map(line -> Json.object(line.substring("data: ".length())))
@@ -140,7 +140,7 @@ public record NodeClient(
         .toList();
   }
 
-  private List<String> lines(Answered answer) throws AttemptException {
+  private List<String> lines(Answered answer) {
     if (answer.status() != 200) {
       throw refusal(answer);
     }
@@ -150,7 +150,7 @@ public record NodeClient(
   /// Calls a route of a node's port for operators, whose errors are a line of text.
   ///
   /// @param route the path with its query; without a query it changes nothing
-  public JsonObject operate(String route) throws ClusterException {
+  public JsonObject operate(String route) {
     // The JDK resends a GET by itself when a connection breaks, and a clock would jump twice.
     Answered answer =
         route.contains("?")
@@ -161,22 +161,21 @@ public record NodeClient(
       String line =
           new String(answer.body(), UTF_8).lines().findFirst().orElse("status " + answer.status());
       throw new ClusterException(
-          new Problem(
-              answer.status() == 400 ? ErrorCode.INVALID : ErrorCode.UNAVAILABLE, line, ""));
+          answer.status() == 400 ? ErrorCode.INVALID : ErrorCode.UNAVAILABLE, line, "");
     }
     return parse(answer, json -> json);
   }
 
-  <T> T get(String path, Parser<T> parser) throws ClusterException {
+  <T> T get(String path, Parser<T> parser) {
     return parse(get(path), parser);
   }
 
-  private Answered get(String path) throws AttemptException {
+  private Answered get(String path) {
     return answer(Exchange.start(address, credentials, path, null, deadline).await(), false);
   }
 
   /// Sends a request that may safely arrive twice.
-  public <T> T read(String path, JsonObject request, Parser<T> parser) throws ClusterException {
+  public <T> T read(String path, JsonObject request, Parser<T> parser) {
     Exchange exchange = Exchange.start(address, credentials, path, bytes(request), end);
     Exchange.Result result = exchange.await(deadline.remaining());
     if (exchange.isCutShort()) {
@@ -185,26 +184,26 @@ public record NodeClient(
           "give it more time with --timeout");
     }
     if (exchange.isTooLarge() && result instanceof Failed(Problem problem)) {
-      throw new ClusterException(new Problem(ErrorCode.TOO_LARGE, problem.message(), ""));
+      throw new ClusterException(ErrorCode.TOO_LARGE, problem.message(), "");
     }
     return parse(answer(result, false), parser);
   }
 
   /// Sends a request that changes something. Without an answer, it may have been accepted.
-  <T> T change(String path, JsonObject request, Parser<T> parser) throws ClusterException {
+  <T> T change(String path, JsonObject request, Parser<T> parser) {
     return parse(
         answer(Exchange.start(address, credentials, path, bytes(request), deadline).await(), true),
         parser);
   }
 
   /// Requests an answer that is read while it arrives. The caller closes it.
-  public InputStream stream(String path, byte[] body) throws ClusterException {
+  public InputStream stream(String path, byte[] body) {
     return body(Exchange.stream(address, credentials, path, body, deadline).await());
   }
 
   /// A snapshot of the node's state. A state machine may need long for it, and sends nothing
   /// meanwhile. So it has until [#end], as long as the node answers requests for its status.
-  InputStream snapshot() throws ClusterException {
+  InputStream snapshot() {
     String path = "/v1/snapshot?timeoutMillis=" + Math.max(1, end.remaining().toMillis());
     Exchange exchange = Exchange.stream(address, credentials, path, null, end);
     while (!exchange.endsWithin(SILENCE_MAX) && !end.isOver()) {
@@ -215,7 +214,7 @@ public record NodeClient(
     return body(exchange.await());
   }
 
-  private InputStream body(Exchange.Result result) throws AttemptException {
+  private InputStream body(Exchange.Result result) {
     Answered answer = answer(result, false);
     InputStream stream = answer.stream();
     if (stream == null) {
@@ -237,7 +236,7 @@ public record NodeClient(
     return JsonWriter.string(request).getBytes(UTF_8);
   }
 
-  static Answered answer(Exchange.Result result, boolean changes) throws AttemptException {
+  static Answered answer(Exchange.Result result, boolean changes) {
     if (result instanceof Failed(Problem problem)) {
       boolean isHarmless = !changes && problem.code() == ErrorCode.INDETERMINATE;
       throw new AttemptException(
@@ -246,7 +245,7 @@ public record NodeClient(
     return (Answered) result;
   }
 
-  <T> T parse(Answered answer, Parser<T> parser) throws AttemptException {
+  <T> T parse(Answered answer, Parser<T> parser) {
     JsonObject json = answer.status() == 200 ? Json.object(answer.body()) : null;
     T value = json == null ? null : parser.parse(json);
     if (value == null) {

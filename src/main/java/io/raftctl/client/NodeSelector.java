@@ -1,9 +1,9 @@
 package io.raftctl.client;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
-import io.raftctl.api.Problem;
 import io.raftctl.raft.role.NodeRole;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -47,10 +47,10 @@ public interface NodeSelector {
   /// The ids of all nodes.
   List<String> ids();
 
-  Optional<String> leaderId() throws ClusterException;
+  Optional<String> leaderId();
 
   /// The first follower that can be reached and is not blocked.
-  Optional<String> followerId() throws ClusterException;
+  Optional<String> followerId();
 
   /// The command that shows the nodes, for messages.
   default String statusCommand() {
@@ -64,7 +64,7 @@ public interface NodeSelector {
   }
 
   /// The ids of the nodes that the words name, each once, in the order of the words.
-  default List<String> select(List<String> words) throws ClusterException {
+  default List<String> select(List<String> words) {
     Set<String> selected = new LinkedHashSet<>();
     for (String word : words) {
       switch (word) {
@@ -74,10 +74,9 @@ public interface NodeSelector {
         default -> {
           if (!has(word)) {
             throw new ClusterException(
-                new Problem(
-                    ErrorCode.NOT_FOUND,
-                    "there is no node '" + word + "'",
-                    "the nodes are " + String.join(", ", ids())));
+                ErrorCode.NOT_FOUND,
+                "there is no node '" + word + "'",
+                "the nodes are " + String.join(", ", ids()));
           }
           selected.add(word);
         }
@@ -89,7 +88,7 @@ public interface NodeSelector {
   /// The id of the node that the word names.
   ///
   /// @throws ClusterException if it names several
-  default String selectOne(String word) throws ClusterException {
+  default String selectOne(String word) {
     List<String> ids = select(List.of(word));
     if (ids.size() != 1) {
       throw ClusterException.usage(

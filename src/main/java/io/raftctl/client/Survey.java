@@ -1,6 +1,7 @@
 package io.raftctl.client;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Exchange;
@@ -85,8 +86,7 @@ final class Survey<T> implements AutoCloseable {
   }
 
   /// The first endpoint whose node is `wanted`.
-  static Address first(Endpoints endpoints, Predicate<NodeReport> wanted, Deadline deadline)
-      throws ClusterException {
+  static Address first(Endpoints endpoints, Predicate<NodeReport> wanted, Deadline deadline) {
     try (var survey = ofNodes(endpoints.all(), endpoints.credentials(), deadline)) {
       Reply<NodeReport> reply;
       while ((reply = survey.next(deadline.remaining())) != null) {
@@ -137,7 +137,7 @@ final class Survey<T> implements AutoCloseable {
   ///
   /// Queries one node, whose answer is usually enough, and another one whenever an answer is late,
   /// not conclusive, or from release 0.1.0, which leaves out the newer fields of the other nodes.
-  static ClusterStatus status(Endpoints endpoints, Deadline deadline) throws ClusterException {
+  static ClusterStatus status(Endpoints endpoints, Deadline deadline) {
     ClusterStatus best = null;
     Deadline end = deadline;
     List<Address> rest = new ArrayList<>(endpoints.all());

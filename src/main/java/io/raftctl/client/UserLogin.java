@@ -2,6 +2,7 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
@@ -32,15 +33,14 @@ public final class UserLogin {
   /// @param cluster without a token, because a login must not ask for one itself
   /// @param password is asked for each login
   /// @throws ClusterException if the password is wrong, or no node answers in time
-  public UserLogin(Endpoints cluster, String user, Supplier<String> password, Duration timeout)
-      throws ClusterException {
+  public UserLogin(Endpoints cluster, String user, Supplier<String> password, Duration timeout) {
     this.cluster = cluster;
     this.user = user;
     this.password = password;
     Deadline deadline = Deadline.after(timeout);
     ClusterException failure = logIn(deadline);
     while (failure != null) {
-      boolean isTemporary = failure.problem().code() == ErrorCode.UNAVAILABLE;
+      boolean isTemporary = failure.is(ErrorCode.UNAVAILABLE);
       if (!isTemporary || !ClusterClient.pause(PAUSE) || deadline.isOver()) {
         throw isTemporary ? new ClusterException(cluster.helped(failure.problem())) : failure;
       }
@@ -73,7 +73,7 @@ public final class UserLogin {
         return null;
       } catch (ClusterException e) {
         failure = e;
-        if (e.problem().code() != ErrorCode.UNAVAILABLE || deadline.isOver()) {
+        if (!e.is(ErrorCode.UNAVAILABLE) || deadline.isOver()) {
           break;
         }
       }
@@ -84,7 +84,7 @@ public final class UserLogin {
 
   /// An operator changes the file of a password first, and the cluster knows only the old password
   /// until the next step.
-  private @Nullable String ask(NodeClient node) throws ClusterException {
+  private @Nullable String ask(NodeClient node) {
     String newest = password.get();
     try {
       String found = ask(node, newest);
@@ -92,14 +92,14 @@ public final class UserLogin {
       return found;
     } catch (ClusterException e) {
       String old = acceptedPassword;
-      if (e.problem().code() != ErrorCode.DENIED || old == null || old.equals(newest)) {
+      if (!e.is(ErrorCode.DENIED) || old == null || old.equals(newest)) {
         throw e;
       }
       return ask(node, old);
     }
   }
 
-  private @Nullable String ask(NodeClient node, String secret) throws ClusterException {
+  private @Nullable String ask(NodeClient node, String secret) {
     JsonObject request = new JsonObject(Map.of("name", user, "password", secret));
     try {
       return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));

@@ -11,7 +11,7 @@
 /// ```
 ///
 /// Read [io.raftctl.client.Outcome] and [io.raftctl.api.Problem] first: they describe how a request
-/// ended. A [io.raftctl.client.ClusterException] contains a `Problem`. Then read
+/// ended. A [io.raftctl.api.ClusterException] contains a `Problem`. Then read
 /// [io.raftctl.client.ClusterClient], which follows the most important rule: a command is sent
 /// again under the same request id, so that it is applied once.
 ///

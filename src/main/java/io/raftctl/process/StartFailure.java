@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /// The system has refused to start a program. The message is the reason.
 public final class StartFailure extends IOException {
-  private static final long serialVersionUID = 1;
-
   static final int NO_SUCH_FILE = 2; // ENOENT
 
   private final int error;

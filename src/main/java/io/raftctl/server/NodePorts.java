@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import io.grpc.ServerServiceDefinition;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeLog;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
@@ -74,7 +75,7 @@ final class NodePorts {
   /// Opens the port for clients and nodes, which answers at once.
   ///
   /// @param refused called when a connection is refused because of TLS
-  Address openForNodes(PeerService peers, Runnable refused) throws StartException {
+  Address openForNodes(PeerService peers, Runnable refused) {
     PortTls tls =
         tls(
             refusal -> {
@@ -93,7 +94,7 @@ final class NodePorts {
   }
 
   /// Opens the ports for clients only, which answer at once.
-  List<Address> openForClients() throws StartException {
+  List<Address> openForClients() {
     List<Listener> wanted = settings.etcd().clients();
     Map<Address, Address> open = new HashMap<>();
     for (Map.Entry<Address, List<Listener>> port : ports(wanted).entrySet()) {
@@ -117,8 +118,7 @@ final class NodePorts {
       Address address,
       String option,
       AccessControl allowed,
-      PortTls tls)
-      throws StartException {
+      PortTls tls) {
     try {
       List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
       ClientPort port =
@@ -132,7 +132,7 @@ final class NodePorts {
   }
 
   /// Opens the ports for monitoring, which answer at once.
-  void openForMonitoring() throws StartException {
+  void openForMonitoring() {
     for (List<Listener> urls : ports(settings.etcd().monitoring()).values()) {
       Routes table = routes.forMonitoring(access(needsCertificate(urls)));
       open(table, urls.getFirst().address(), "--listen-metrics-urls", tls(urls)).start();
@@ -140,12 +140,11 @@ final class NodePorts {
   }
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
-  HttpPort openForOperators() throws StartException {
+  HttpPort openForOperators() {
     return open(routes.forOperators(access), settings.http(), "--http", tls(log::warn));
   }
 
-  private HttpPort open(Routes table, Address address, String option, PortTls tls)
-      throws StartException {
+  private HttpPort open(Routes table, Address address, String option, PortTls tls) {
     try {
       InetSocketAddress resolved =
           new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
@@ -197,7 +196,7 @@ final class NodePorts {
     return settings.etcd().isOfEtcdCommand() ? ofEtcd : ofNode;
   }
 
-  private static StartException cannotListen(String option, Address address, IOException e) {
+  private static ClusterException cannotListen(String option, Address address, IOException e) {
     Throwable cause = e;
     while (cause.getCause() != null) {
       cause = cause.getCause();
@@ -207,6 +206,6 @@ final class NodePorts {
         cause instanceof UnknownHostException || reason.startsWith("Cannot assign")
             ? "give " + option + " an address of this host"
             : "choose another " + option + ", or stop the program that uses it";
-    return StartException.local("cannot listen on %s (%s); %s".formatted(address, reason, hint), e);
+    return ClusterException.local("cannot listen on %s (%s)".formatted(address, reason), hint);
   }
 }

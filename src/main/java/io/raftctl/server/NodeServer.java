@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -25,13 +26,13 @@ import io.raftctl.server.members.Registration;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.routes.Pages;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
-import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
@@ -96,9 +97,8 @@ public final class NodeServer implements AutoCloseable {
     ///
     /// @param taken receives an action that releases a resource, as soon as the resource is taken;
     ///   the last one runs first
-    /// @throws StartException if the data directory cannot be used
-    void start(Transport transport, NodeListener listener, Consumer<Runnable> taken)
-        throws StartException;
+    /// @throws ClusterException if the data directory cannot be used
+    void start(Transport transport, NodeListener listener, Consumer<Runnable> taken);
   }
 
   private NodeServer(
@@ -121,10 +121,9 @@ public final class NodeServer implements AutoCloseable {
   ///
   /// @param exec the program that is the state machine; null for the built-in one
   /// @param log takes lines for the operator, on any thread
-  /// @throws StartException if the node cannot start; all resources are released then
+  /// @throws ClusterException if the node cannot start; all resources are released then
   public static NodeServer start(
-      NodeSettings settings, @Nullable ExecSettings exec, Pages pages, NodeLog log)
-      throws StartException {
+      NodeSettings settings, @Nullable ExecSettings exec, Pages pages, NodeLog log) {
     StateMachine machine =
         exec == null
             ? new KeyValueStore(settings.etcd().quotaBytes())
@@ -146,8 +145,7 @@ public final class NodeServer implements AutoCloseable {
       @Nullable MachineFaults faults,
       NodeStarter starter,
       Pages pages,
-      NodeLog log)
-      throws StartException {
+      NodeLog log) {
     settings.check();
     new ReadyFile(settings.readyFile()).check();
     LibraryLogging.redirect(log::warn);
@@ -155,14 +153,13 @@ public final class NodeServer implements AutoCloseable {
     try {
       server.open(starter, faults);
       return server;
-    } catch (StartException | RuntimeException e) {
+    } catch (RuntimeException e) {
       server.close();
       throw e;
     }
   }
 
-  private void open(NodeStarter starter, @Nullable MachineFaults machineFaults)
-      throws StartException {
+  private void open(NodeStarter starter, @Nullable MachineFaults machineFaults) {
     LinkFaults faults = new LinkFaults(settings.id());
     MessageCounts traffic = new MessageCounts();
     PacketFilter packets = settings.packets() ? packetFilter() : null;
@@ -173,8 +170,7 @@ public final class NodeServer implements AutoCloseable {
             settings.faults(),
             faults,
             packets,
-            machineFaults,
-            traffic);
+            machineFaults);
     ServedNode served =
         new ServedNode(
             settings.cluster(),
@@ -237,8 +233,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /// Binds all ports. All of them answer at once, except the port for operators.
-  private HttpPort bindPorts(ServedNode served, PeerAdmin admin, LivePage page, PeerService peers)
-      throws StartException {
+  private HttpPort bindPorts(ServedNode served, PeerAdmin admin, LivePage page, PeerService peers) {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log::warn);
     Budget budget = new Budget(Runtime.getRuntime().maxMemory());
@@ -295,13 +290,13 @@ public final class NodeServer implements AutoCloseable {
     introduction.start();
   }
 
-  private void beginProgram() throws StartException {
+  private void beginProgram() {
     if (program != null) {
       taken.push(program::close);
       String obstacle = program.begin();
       if (obstacle != null) {
         // The reason may be temporary, so a supervisor may start the node again.
-        throw StartException.local(obstacle + "; correct --exec, or start the node again", null);
+        throw ClusterException.local(obstacle, "correct --exec, or start the node again");
       }
     }
   }
@@ -316,8 +311,8 @@ public final class NodeServer implements AutoCloseable {
   private void releasePackets(PacketFilter packets) {
     try {
       packets.clear();
-    } catch (PacketFilterException e) {
-      log.warn(e.getMessage() + "; " + e.hint());
+    } catch (RequestException e) {
+      log.warn(e.problem().line());
     }
   }
 

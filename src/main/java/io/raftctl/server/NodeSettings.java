@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.RaftConfig;
 import io.raftctl.raft.members.FormatVersion;
@@ -118,81 +119,86 @@ public record NodeSettings(
   }
 
   /// Refuses wrong settings before anything is touched.
-  void check() throws StartException {
-    if (!cluster.matches("[A-Za-z0-9._-]{1,64}")) {
-      throw StartException.usage(
-          "'" + cluster + "' is not a cluster id; use 1 to 64 letters, digits, '.', '_' or '-'");
-    }
-    if (heartbeat.toMillis() < TICKS_IN_A_HEARTBEAT) {
-      throw StartException.usage(
-          "--heartbeat must be at least 5ms, not %dms".formatted(heartbeat.toMillis()));
-    }
-    if (electionTimeout.compareTo(heartbeat.multipliedBy(2)) < 0) {
-      throw StartException.usage(
-          "--election-timeout (%dms) must be at least twice --heartbeat (%dms)"
-              .formatted(electionTimeout.toMillis(), heartbeat.toMillis()));
-    }
-    if (electionTimeout.compareTo(TIMEOUT_MAX) > 0) {
-      throw StartException.usage(
-          "--election-timeout may be at most 10m, not " + electionTimeout.toSeconds() + "s");
-    }
-    if (electionTimeout.compareTo(messageDelay.multipliedBy(DELAYS_IN_AN_ELECTION_MIN)) < 0) {
-      throw StartException.usage(
-          "--election-timeout (%dms) must be at least %d times --message-delay (%dms)"
-              .formatted(
-                  electionTimeout.toMillis(), DELAYS_IN_AN_ELECTION_MIN, messageDelay.toMillis()));
-    }
-    if (packets && !faults) {
-      throw StartException.usage("--packets needs --faults; add --faults, or leave out --packets");
-    }
-    if (packets && http.port() == 0) {
-      throw StartException.usage(
-          "--packets needs a fixed port for operators; give --http a port other than 0");
-    }
+  void check() {
+    require(
+        cluster.matches("[A-Za-z0-9._-]{1,64}"),
+        "'" + cluster + "' is not a cluster id",
+        "use 1 to 64 letters, digits, '.', '_' or '-'");
+    checkTimes();
+    require(faults || !packets, "--packets needs --faults", "add --faults, or leave out --packets");
+    require(
+        !packets || http.port() != 0,
+        "--packets needs a fixed port for operators",
+        "give --http a port other than 0");
     for (NodeId member : members().keySet()) {
       if (ReservedIds.contain(member)) {
-        throw StartException.usage(ReservedIds.refusal(member));
+        throw new ClusterException(ReservedIds.refusal(member));
       }
     }
-    if (joins() && !peers.keySet().stream().allMatch(id::equals)) {
-      throw StartException.usage(
-          "a node that joins learns its peers from the cluster; give --join or --peers, not both");
-    }
+    require(
+        !joins() || peers.keySet().stream().allMatch(id::equals),
+        "a node that joins learns its peers from the cluster",
+        "give --join or --peers, not both");
     checkPeers();
   }
 
-  private void checkPeers() throws StartException {
-    for (Map.Entry<NodeId, Address> peer : peers.entrySet()) {
-      Address address = peer.getValue();
-      if (address.port() == 0 && !peer.getKey().equals(id)) {
-        throw StartException.usage(
-            "peer " + peer.getKey() + " has port 0; name the port on which it listens");
-      }
-      NodeId other = owner(peers.headMap(peer.getKey()), address);
-      if (other != null && address.port() != 0) {
-        throw StartException.usage(
-            "nodes %s and %s cannot both have the address %s; check --peers"
-                .formatted(other, peer.getKey(), address));
-      }
+  private static void require(boolean holds, String message, String hint) {
+    if (!holds) {
+      throw ClusterException.usage(message, hint);
     }
+  }
+
+  private void checkTimes() {
+    long beat = heartbeat.toMillis();
+    String election = "--election-timeout (" + electionTimeout.toMillis() + "ms) must be at least ";
+    require(
+        beat >= TICKS_IN_A_HEARTBEAT, "--heartbeat must be at least 5ms, not " + beat + "ms", "");
+    require(
+        electionTimeout.compareTo(heartbeat.multipliedBy(2)) >= 0,
+        election + "twice --heartbeat (" + beat + "ms)",
+        "");
+    require(
+        electionTimeout.compareTo(TIMEOUT_MAX) <= 0,
+        "--election-timeout may be at most 10m, not " + electionTimeout.toSeconds() + "s",
+        "");
+    require(
+        electionTimeout.compareTo(messageDelay.multipliedBy(DELAYS_IN_AN_ELECTION_MIN)) >= 0,
+        election
+            + DELAYS_IN_AN_ELECTION_MIN
+            + " times --message-delay ("
+            + messageDelay.toMillis()
+            + "ms)",
+        "");
+  }
+
+  private void checkPeers() {
+    peers.forEach(
+        (peer, address) -> {
+          require(
+              address.port() != 0 || peer.equals(id),
+              "peer " + peer + " has port 0",
+              "name the port on which it listens");
+          NodeId other = owner(peers.headMap(peer), address);
+          require(
+              other == null || address.port() == 0,
+              "nodes " + other + " and " + peer + " cannot both have the address " + address,
+              "check --peers");
+        });
     // `--peers` may leave out this node. But if it lists an odd number of nodes, at least three, it
     // is probably complete, and `--id` is wrong.
-    boolean looksComplete = peers.size() >= 3 && peers.size() % 2 == 1;
-    if (looksComplete && !peers.containsKey(id)) {
-      throw StartException.usage(
-          "node %s is not among the peers %s; correct --id, or add %s=HOST:PORT to --peers"
-              .formatted(id, peers.keySet(), id));
-    }
+    require(
+        peers.size() < 3 || peers.size() % 2 == 0 || peers.containsKey(id),
+        "node " + id + " is not among the peers " + peers.keySet(),
+        "correct --id, or add " + id + "=HOST:PORT to --peers");
     NodeId owner = owner(peers, listen);
-    if (owner != null && !owner.equals(id)) {
-      throw StartException.usage(
-          "--peers gives %s to node %s, but --id is %s; check --id, --listen and --peers"
-              .formatted(listen, owner, id));
-    }
-    if (listen.port() != 0 && listen.isSameAs(http)) {
-      throw StartException.usage(
-          "--listen and --http are both " + listen + "; use two different ports");
-    }
+    require(
+        owner == null || owner.equals(id),
+        "--peers gives " + listen + " to node " + owner + ", but --id is " + id,
+        "check --id, --listen and --peers");
+    require(
+        listen.port() == 0 || !listen.isSameAs(http),
+        "--listen and --http are both " + listen,
+        "use two different ports");
   }
 
   /// The node with this address, or null.

@@ -2,10 +2,10 @@ package io.raftctl.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.FileReplacement;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -19,28 +19,28 @@ import org.jspecify.annotations.Nullable;
 record ReadyFile(@Nullable Path path) {
   /// Changes nothing.
   ///
-  /// @throws StartException if the file certainly cannot be written
-  void check() throws StartException {
+  /// @throws ClusterException if the file certainly cannot be written
+  void check() {
     String obstacle = path == null ? "" : obstacle(path.toAbsolutePath());
     if (!obstacle.isEmpty()) {
-      throw cannotWrite(obstacle, null);
+      throw cannotWrite(obstacle);
     }
   }
 
   /// Deletes the file that an earlier run of the node has left. A symbolic link to it stays.
-  void delete() throws StartException {
+  void delete() {
     if (path == null) {
       return;
     }
     try {
       Files.deleteIfExists(FileReplacement.behindLinks(path));
     } catch (IOException e) {
-      throw cannotWrite(reason(e), e);
+      throw cannotWrite(FileErrors.reason(e));
     }
   }
 
   /// Writes the file in one step, so that a reader never sees half a line.
-  void write(String line) throws StartException {
+  void write(String line) {
     if (path == null) {
       return;
     }
@@ -49,7 +49,7 @@ record ReadyFile(@Nullable Path path) {
       file.finish();
     } catch (IOException e) {
       String obstacle = obstacle(path.toAbsolutePath());
-      throw cannotWrite(obstacle.isEmpty() ? reason(e) : obstacle, e);
+      throw cannotWrite(obstacle.isEmpty() ? FileErrors.reason(e) : obstacle);
     }
   }
 
@@ -70,17 +70,8 @@ record ReadyFile(@Nullable Path path) {
     return Files.isWritable(folder) ? "" : "no permission to write in " + folder;
   }
 
-  private static String reason(IOException e) {
-    return switch (e) {
-      case AccessDeniedException _ -> "permission denied";
-      case FileSystemException failure when failure.getReason() != null -> failure.getReason();
-      default -> String.valueOf(e.getMessage());
-    };
-  }
-
-  private StartException cannotWrite(String reason, @Nullable IOException cause) {
-    return StartException.local(
-        "cannot write the ready file " + path + " (" + reason + "); choose another --ready-file",
-        cause);
+  private ClusterException cannotWrite(String reason) {
+    return ClusterException.local(
+        "cannot write the ready file " + path + " (" + reason + ")", "choose another --ready-file");
   }
 }

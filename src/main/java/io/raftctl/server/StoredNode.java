@@ -1,5 +1,8 @@
 package io.raftctl.server;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.RunningNode;
@@ -48,8 +51,7 @@ final class StoredNode {
       StateMachine machine,
       Transport transport,
       NodeListener listener,
-      Consumer<Runnable> taken)
-      throws StartException {
+      Consumer<Runnable> taken) {
     try {
       ExecutorService background =
           Executors.newSingleThreadExecutor(
@@ -77,9 +79,9 @@ final class StoredNode {
               listener);
       taken.accept(running::close);
     } catch (IOException e) {
-      throw StartException.local(String.valueOf(StorageException.failed(e).getMessage()), e);
+      throw failed(StorageException.failed(e));
     } catch (StorageException e) {
-      throw StartException.local(String.valueOf(e.getMessage()), e);
+      throw failed(e);
     }
   }
 
@@ -110,5 +112,9 @@ final class StoredNode {
         DataDirectory.requireNoOtherOwner(disk, settings.cluster(), settings.id());
       }
     }
+  }
+
+  private static ClusterException failed(StorageException e) {
+    return new ClusterException(Problem.of(ErrorCode.FAILED, String.valueOf(e.getMessage())));
   }
 }

@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The problem with which a request is answered. It is an answer, so it has no stack trace.
 public final class RequestException extends RuntimeException {
-  private static final long serialVersionUID = 1;
   private static final int MESSAGE_CHARS_MAX = 1000;
 
-  private final transient Problem problem;
+  private final Problem problem;
 
   public RequestException(ErrorCode code, String message, String hint) {
     this(new Problem(code, oneLine(message), hint));

@@ -4,8 +4,6 @@ package io.raftctl.statemachine;
 /// same commands must be applied again. Only state machines that run outside of this process can be
 /// lost, so this is not a fault of this process.
 public final class MachineLostException extends RuntimeException {
-  private static final long serialVersionUID = 1;
-
   public MachineLostException(String message) {
     super(message, null, false, false); // No stack trace, because this is not a fault.
   }

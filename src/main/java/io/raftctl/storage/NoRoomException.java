@@ -8,8 +8,6 @@ import java.io.IOException;
 /// bytes written is unknown. If it happens while a new file is created, the file may be removed and
 /// created again later.
 public final class NoRoomException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public NoRoomException(String message) {
     super(message);
   }

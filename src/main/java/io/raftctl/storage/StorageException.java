@@ -5,8 +5,6 @@ import java.io.IOException;
 /// The disk failed, or its content is damaged. The message is one line that names the file, the
 /// problem, and the next step.
 public final class StorageException extends RuntimeException {
-  private static final long serialVersionUID = 1;
-
   /// An older copy of the files may lack votes and entries that the node has acknowledged since. A
   /// single node has no other copy of its data.
   private static final String ADVICE =

@@ -2,7 +2,7 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Exchange;

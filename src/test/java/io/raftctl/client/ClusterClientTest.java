@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
@@ -366,7 +367,7 @@ class ClusterClientTest {
   }
 
   private interface Change {
-    void by(AdminClient client) throws ClusterException;
+    void by(AdminClient client);
   }
 
   /// The error of a change whose first attempt gets no answer, and whose second one is refused.

@@ -2,6 +2,7 @@ package io.raftctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode.Reply;
 import java.time.Duration;
@@ -48,7 +49,7 @@ class LogFeedTest {
     return new AdminClient(new Endpoints(endpoints, "the test"), timeout);
   }
 
-  private static List<Long> read(LogFeed feed, int count) throws ClusterException {
+  private static List<Long> read(LogFeed feed, int count) {
     List<Long> indices = new ArrayList<>();
     while (indices.size() < count) {
       feed.next(Duration.ZERO).forEach(entry -> indices.add(entry.index()));

@@ -2,7 +2,7 @@ package io.raftctl.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.scenario.ScenarioCluster;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.simulation.observers.RunObservers;

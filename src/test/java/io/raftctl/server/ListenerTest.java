@@ -66,7 +66,7 @@ class ListenerTest {
         1);
   }
 
-  private NodeServer start(EtcdSettings settings) throws StartException {
+  private NodeServer start(EtcdSettings settings) {
     return TestNodes.start(
         TestSettings.withEtcd(TestServer.alone(folder.resolve("data")), settings), _ -> {});
   }

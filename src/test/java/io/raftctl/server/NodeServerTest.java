@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,13 +104,13 @@ class NodeServerTest {
   }
 
   private void assertReadyFileRefused(Path file, String reason) {
-    StartException refusal =
+    ClusterException refusal =
         catchThrowableOfType(
-            StartException.class,
+            ClusterException.class,
             () -> TestNodes.start(settings(anyPort(), anyPort(), file), _ -> {}));
     assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
-    assertThat(refusal)
-        .hasMessage(
+    assertThat(refusal.problem().line())
+        .isEqualTo(
             "cannot write the ready file %s (%s); choose another --ready-file"
                 .formatted(file, reason));
   }
@@ -181,8 +183,8 @@ class NodeServerTest {
       Address taken = new Address("127.0.0.1", busy.getLocalPort());
       for (NodeSettings settings :
           new NodeSettings[] {settings(taken, anyPort(), null), settings(anyPort(), taken, null)}) {
-        StartException refusal =
-            catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
+        ClusterException refusal =
+            catchThrowableOfType(ClusterException.class, () -> TestNodes.start(settings, _ -> {}));
         assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
         assertThat(refusal).hasMessageMatching("cannot listen on " + taken + " .*in use.*");
         assertThat(refusal.getMessage()).doesNotContain("\n");
@@ -197,7 +199,7 @@ class NodeServerTest {
             () ->
                 TestNodes.start(
                     settings(new Address("no-such-host.invalid", 0), anyPort(), null), _ -> {}))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(ClusterException.class)
         .hasMessageContaining("cannot listen on no-such-host.invalid:0");
   }
 
@@ -206,9 +208,9 @@ class NodeServerTest {
     int port = FreePorts.choose();
     Address wanted = new Address("127.0.0.1", port);
     try (NodeServer first = TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {})) {
-      StartException refusal =
+      ClusterException refusal =
           catchThrowableOfType(
-              StartException.class,
+              ClusterException.class,
               () -> TestNodes.start(settings(wanted, anyPort(), null), _ -> {}));
       assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
       assertThat(refusal.getMessage()).contains(folder.resolve("data").toRealPath().toString());
@@ -221,9 +223,9 @@ class NodeServerTest {
   void directoryOfAnotherProgramIsNotChanged() throws Exception {
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.writeString(data.resolve("thesis.txt"), "years of work");
-    StartException refusal =
+    ClusterException refusal =
         catchThrowableOfType(
-            StartException.class,
+            ClusterException.class,
             () -> TestNodes.start(settings(anyPort(), anyPort(), null), _ -> {}));
     assertThat(refusal.problem().code()).isEqualTo(ErrorCode.FAILED);
     assertThat(data.resolve("thesis.txt")).hasContent("years of work");
@@ -298,8 +300,8 @@ class NodeServerTest {
   }
 
   private static void assertRefused(NodeSettings settings, ErrorCode kind, String message) {
-    StartException refusal =
-        catchThrowableOfType(StartException.class, () -> TestNodes.start(settings, _ -> {}));
+    ClusterException refusal =
+        catchThrowableOfType(ClusterException.class, () -> TestNodes.start(settings, _ -> {}));
     assertThat(refusal).hasMessageContaining(message);
     assertThat(refusal.problem().code()).isEqualTo(kind);
   }
@@ -373,8 +375,9 @@ class NodeServerTest {
                       assertThat(vanishing.toFile().delete()).isTrue();
                     },
                     _ -> {}))
-        .isInstanceOf(StartException.class)
-        .hasMessage(
+        .asInstanceOf(InstanceOfAssertFactories.type(ClusterException.class))
+        .extracting(refusal -> refusal.problem().line())
+        .isEqualTo(
             "cannot write the ready file %s (there is no directory %s); choose another --ready-file"
                 .formatted(ready, vanishing));
     assertThat(node.closed).isTrue();

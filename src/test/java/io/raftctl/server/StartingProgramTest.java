@@ -29,7 +29,7 @@ class StartingProgramTest {
 
   @TempDir private Path folder;
 
-  private NodeServer start(String program, Protocol protocol) throws StartException {
+  private NodeServer start(String program, Protocol protocol) {
     return TestNodes.start(
         TestServer.alone(folder.resolve("data")),
         new ExecSettings(program, protocol, "1", Duration.ZERO),

@@ -65,7 +65,7 @@ class StoredNodeTest {
     started.complete(start(new KeyValueStore()));
   }
 
-  private Node start(StateMachine machine) throws StartException {
+  private Node start(StateMachine machine) {
     NodeSettings settings = TestServer.alone(folder.resolve("data"));
     Node node = TestNodes.starting(settings.id());
     var _ = node.when(status -> !statuses.add(status));

@@ -12,18 +12,16 @@ import io.raftctl.statemachine.exec.ExecSettings;
 public final class TestNodes {
   private TestNodes() {}
 
-  public static NodeServer start(NodeSettings settings, NodeLog log) throws StartException {
+  public static NodeServer start(NodeSettings settings, NodeLog log) {
     return start(settings, (ExecSettings) null, log);
   }
 
-  public static NodeServer start(NodeSettings settings, ExecSettings exec, NodeLog log)
-      throws StartException {
+  public static NodeServer start(NodeSettings settings, ExecSettings exec, NodeLog log) {
     return NodeServer.start(settings, exec, ForegroundNode.pages(settings), log);
   }
 
   public static NodeServer start(
-      NodeSettings settings, Node node, NodeServer.NodeStarter starter, NodeLog log)
-      throws StartException {
+      NodeSettings settings, Node node, NodeServer.NodeStarter starter, NodeLog log) {
     return NodeServer.serve(
         settings, node, null, null, starter, ForegroundNode.pages(settings), log);
   }

@@ -37,12 +37,12 @@ public final class TestServer implements AutoCloseable {
   private final IoThread io = new IoThread("test-client");
   private final ManagedChannel channel;
 
-  public TestServer(NodeSettings settings) throws StartException {
+  public TestServer(NodeSettings settings) {
     this(settings, null);
   }
 
   /// @param client the certificates of the clients of gRPC; null for plain text
-  public TestServer(NodeSettings settings, @Nullable TlsIdentity client) throws StartException {
+  public TestServer(NodeSettings settings, @Nullable TlsIdentity client) {
     this.node = new EchoNode(settings.id());
     node.members = Configuration.of(settings.members().keySet());
     this.server =
@@ -97,7 +97,7 @@ public final class TestServer implements AutoCloseable {
         null);
   }
 
-  public static TestServer single() throws StartException {
+  public static TestServer single() {
     return new TestServer(settings("1", Map.of()));
   }
 

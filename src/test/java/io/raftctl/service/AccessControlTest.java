@@ -46,8 +46,7 @@ class AccessControlTest {
   }
 
   private Permissions check(
-      @Nullable CertifiedName certificate, @Nullable String sent, ClientRole needed)
-      throws RequestException {
+      @Nullable CertifiedName certificate, @Nullable String sent, ClientRole needed) {
     return access.check(new Credentials(certificate, sent, true), needed);
   }
 

@@ -1,12 +1,12 @@
 package io.raftctl.cli.bench;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.ClusterLauncher;
 import io.raftctl.lab.benchmark.ClusterTimes;
@@ -107,7 +107,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, InterruptedException {
+  public ExitCode run(Report report) throws InterruptedException {
     Bench bench = Bench.valueOf(Options.valueOr(what, "load").toUpperCase(Locale.ROOT));
     check(bench);
     ClusterLauncher clusters = launcher(bench, report.console());
@@ -132,7 +132,7 @@ public final class BenchCommand extends Subcommand {
     return () -> print.apply(result);
   }
 
-  private @Nullable Duration expected(Bench bench) throws ClusterException {
+  private @Nullable Duration expected(Bench bench) {
     Duration once = warmUp(bench).plus(time());
     return switch (bench) {
       case LOAD -> against.getValue() == null ? once : once.multipliedBy(2L * runs(5));
@@ -142,7 +142,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   private Supplier<ExitCode> load(ClusterLauncher clusters, Report report)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     Load load = settings(); // Checked before anything is started.
     Endpoints running = running(endpoints, report.console());
     Endpoints other = running(against, report.console());
@@ -162,7 +162,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   private CommandTimes command(ClusterLauncher clusters, Console console)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     String launcher = System.getProperty("raftctl.launcher");
     if (launcher == null) {
       throw ClusterException.usage(
@@ -180,7 +180,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   /// Refuses options that do not apply to the benchmark, or to the running cluster of `-e`.
-  private void check(Bench bench) throws ClusterException {
+  private void check(Bench bench) {
     for (OptionSpec option : syntax.spec().options()) {
       if (option.getValue() != null && bench.refuses(option.longestName())) {
         throw ClusterException.usage(
@@ -201,7 +201,7 @@ public final class BenchCommand extends Subcommand {
     }
   }
 
-  private Load settings() throws ClusterException {
+  private Load settings() {
     String spoken = Options.valueOr(protocol, "raftctl");
     if (!PROTOCOLS.contains(spoken)) {
       throw ClusterException.usage("unknown --protocol '" + spoken + "'", "choose raftctl or etcd");
@@ -223,8 +223,7 @@ public final class BenchCommand extends Subcommand {
   }
 
   /// The running cluster that an option names, or null.
-  private static @Nullable Endpoints running(OptionSpec option, Console console)
-      throws ClusterException {
+  private static @Nullable Endpoints running(OptionSpec option, Console console) {
     String given = option.getValue();
     if (given == null) {
       return null;
@@ -233,7 +232,7 @@ public final class BenchCommand extends Subcommand {
     return TlsOptions.withEnvironment(console, cluster);
   }
 
-  private ClusterLauncher launcher(Bench bench, Console console) throws ClusterException {
+  private ClusterLauncher launcher(Bench bench, Console console) {
     String folder = Options.valueOr(data, ".");
     boolean isSmall = bench == Bench.START || bench == Bench.IDLE;
     JavaNodeProgram program =
@@ -265,7 +264,7 @@ public final class BenchCommand extends Subcommand {
     return Options.valueOr(timeout, Duration.ofSeconds(5));
   }
 
-  private int runs(int standard) throws ClusterException {
+  private int runs(int standard) {
     int count = Options.valueOr(runs, standard);
     if (count < 1 || count > 10_000) {
       throw ClusterException.usage("--runs must be from 1 to 10000, not " + count, "");

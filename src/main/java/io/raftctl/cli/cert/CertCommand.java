@@ -1,13 +1,12 @@
 package io.raftctl.cli.cert;
 
 import com.grack.nanojson.JsonArray;
+import io.raftctl.api.Table;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
@@ -66,7 +65,7 @@ public final class CertCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     Path place = report.console().directory().resolve(Options.valueOr(folder, "certs"));
     int valid = Options.valueOr(days, DAYS);
     if (valid < 1 || valid > DAYS_MAX) {
@@ -116,7 +115,7 @@ public final class CertCommand extends Subcommand {
   }
 
   private ExitCode issue(Path place, List<String> wanted, Duration valid, Report report)
-      throws ClusterException, IOException {
+      throws IOException {
     boolean ofClients = Options.isSet(clients);
     List<String> reached =
         hosts.getValue() == null ? List.of() : Endpoints.elements(hosts.getValue());

@@ -1,11 +1,11 @@
 package io.raftctl.cli.check;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.linearizability.Checker;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Model;
@@ -77,7 +77,7 @@ public final class CheckCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, InterruptedException {
+  public ExitCode run(Report report) throws InterruptedException {
     String name = file.getValue();
     History history = read(report.console().directory().resolve(name), name);
     Models known = model(history);
@@ -89,7 +89,7 @@ public final class CheckCommand extends Subcommand {
     return to.print(verdict, Duration.ofNanos(System.nanoTime() - start));
   }
 
-  private Path page(Report report, String name) throws ClusterException {
+  private Path page(Report report, String name) {
     String given = html.getValue();
     Path directory = report.console().directory();
     Path page = directory.resolve(given == null ? Path.of(name).getFileName() + ".html" : given);
@@ -101,7 +101,7 @@ public final class CheckCommand extends Subcommand {
   }
 
   /// The model, with the first value of its registers.
-  private Model<?> model(Models checked) throws ClusterException {
+  private Model<?> model(Models checked) {
     String value = initial.getValue();
     if (value == null) {
       return checked.model();
@@ -131,7 +131,7 @@ public final class CheckCommand extends Subcommand {
     return checker.check(checked, history.operations(), expired);
   }
 
-  private History read(Path path, String name) throws ClusterException {
+  private History read(Path path, String name) {
     try {
       return history(HistoryText.read(path, name), name);
     } catch (HistoryException e) {
@@ -145,7 +145,7 @@ public final class CheckCommand extends Subcommand {
 
   /// Refuses a file without operations: it may be incomplete or have another format, so it must not
   /// pass as linearizable.
-  private History history(String text, String name) throws HistoryException, ClusterException {
+  private History history(String text, String name) throws HistoryException {
     if (!text.isBlank()) {
       History history = format(text).read(text);
       if (!history.operations().isEmpty()) {
@@ -155,7 +155,7 @@ public final class CheckCommand extends Subcommand {
     throw ClusterException.local(name + " has no operations", "check the file's name and --format");
   }
 
-  private HistoryFormat format(String text) throws HistoryException, ClusterException {
+  private HistoryFormat format(String text) throws HistoryException {
     String word = format.getValue();
     if (word == null) {
       return HistoryFormat.of(text);
@@ -168,7 +168,7 @@ public final class CheckCommand extends Subcommand {
     return named;
   }
 
-  private Models model(History history) throws ClusterException {
+  private Models model(History history) {
     Set<Function> functions = EnumSet.noneOf(Function.class);
     boolean lists = false;
     for (Operation operation : history.operations()) {

@@ -1,11 +1,11 @@
 package io.raftctl.cli.check;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Operation;
 import io.raftctl.lab.linearizability.Verdict;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.check;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -32,7 +32,7 @@ final class HistoryText {
 
   /// @param name of the file, as the user gave it
   /// @throws ClusterException if the file cannot be read or is not text
-  static String read(Path path, String name) throws ClusterException {
+  static String read(Path path, String name) {
     try {
       if (Files.size(path) > BYTES_MAX) {
         throw ClusterException.local(name + " is larger than 2 GB", "split it by keys");

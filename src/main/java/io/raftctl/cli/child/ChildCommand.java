@@ -1,8 +1,8 @@
 package io.raftctl.cli.child;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
 import io.raftctl.process.UserProgram;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,7 +23,7 @@ public final class ChildCommand {
   ///
   /// @throws ClusterException if a word stands before the `--`. It may be a mistake, such as a
   ///   second key, and must not be run
-  public List<String> words() throws ClusterException {
+  public List<String> words() {
     List<String> given = Options.all(words);
     if (given.isEmpty()) {
       return List.of();

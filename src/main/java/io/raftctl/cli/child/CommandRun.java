@@ -1,9 +1,9 @@
 package io.raftctl.cli.child;
 
+import io.raftctl.api.AtExit;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
-import io.raftctl.lab.cluster.process.AtExit;
 import io.raftctl.process.StartFailure;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class CommandRun {
       byte[] input,
       Map<String, String> variables,
       Console console)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     CommandRun run = new CommandRun();
     try {
       Path file = Files.createTempFile("raftctl-", ".input");
@@ -89,14 +89,12 @@ public final class CommandRun {
   ///
   /// @param variables added to the environment; an empty value removes a variable
   /// @throws ClusterException if it cannot be run. [#exitCode] has the exit code for that
-  public Process start(List<String> words, Map<String, String> variables, Console console)
-      throws ClusterException {
+  public Process start(List<String> words, Map<String, String> variables, Console console) {
     return start(words, variables, null, console);
   }
 
   private synchronized Process start(
-      List<String> words, Map<String, String> variables, @Nullable Path input, Console console)
-      throws ClusterException {
+      List<String> words, Map<String, String> variables, @Nullable Path input, Console console) {
     if (ended || !atExit.set()) {
       throw ClusterException.local("the command was not run, because raftctl got a signal", "");
     }

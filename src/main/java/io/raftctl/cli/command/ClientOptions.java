@@ -4,7 +4,6 @@ import io.raftctl.api.Address;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.security.ClientCredentials;
@@ -53,18 +52,18 @@ public final class ClientOptions {
   }
 
   /// @throws IOException if the local cluster's file cannot be read
-  public ClusterClient client(Console console) throws ClusterException, IOException {
+  public ClusterClient client(Console console) throws IOException {
     Endpoints cluster = endpoints(console);
     return new ClusterClient(cluster, timeout(cluster));
   }
 
-  public AdminClient admin(Console console) throws ClusterException, IOException {
+  public AdminClient admin(Console console) throws IOException {
     return new AdminClient(client(console));
   }
 
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
   /// the default address. They have the certificates and the token of these options.
-  public Endpoints endpoints(Console console) throws ClusterException, IOException {
+  public Endpoints endpoints(Console console) throws IOException {
     TlsIdentity identity = tls.identity(console.env(), console.directory(), _ -> {});
     Endpoints found =
         Options.read(

@@ -1,10 +1,10 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.FileErrors;
 import io.raftctl.client.UserLogin;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.Tokens;
@@ -43,8 +43,7 @@ public final class IdentityOptions {
   ///
   /// @param cluster the nodes at which a user logs in
   /// @throws ClusterException if a file is unusable, or the login fails
-  ClientCredentials credentials(Console console, Endpoints cluster, Duration timeout)
-      throws ClusterException {
+  ClientCredentials credentials(Console console, Endpoints cluster, Duration timeout) {
     String ofToken = Options.file(file, console.env());
     String name = Options.valueOr(user, console.env().getOrDefault(Options.variable(user), ""));
     String ofPassword = Options.file(passwordFile, console.env());
@@ -71,7 +70,7 @@ public final class IdentityOptions {
   }
 
   /// A regular file is read for each login, so that a long command follows a new password.
-  private static Supplier<String> password(Console console, String name) throws ClusterException {
+  private static Supplier<String> password(Console console, String name) {
     String first = firstLine(read(console, name, "password"));
     if (first.isEmpty()) {
       throw ClusterException.usage(
@@ -94,7 +93,7 @@ public final class IdentityOptions {
     return text.lines().findFirst().orElse("");
   }
 
-  private static String token(Console console, String name) throws ClusterException {
+  private static String token(Console console, String name) {
     String token = read(console, name, "token").strip();
     if (!Tokens.isToken(token)) {
       throw ClusterException.usage(
@@ -105,7 +104,7 @@ public final class IdentityOptions {
     return token;
   }
 
-  private static String read(Console console, String name, String secret) throws ClusterException {
+  private static String read(Console console, String name, String secret) {
     try {
       return name.equals("-") ? line(console.in()) : content(console, name);
     } catch (IOException e) {

@@ -1,8 +1,8 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ public final class Options {
   ///
   /// @param reader only parses values and checks their ranges, because an
   ///   [IllegalArgumentException] of anything else would be reported as wrong usage, too
-  public static <T, E extends Exception> T read(Reader<T, E> reader) throws ClusterException, E {
+  public static <T, E extends Exception> T read(Reader<T, E> reader) throws E {
     try {
       return reader.read();
     } catch (IllegalArgumentException e) {
@@ -45,8 +45,7 @@ public final class Options {
   ///
   /// @param source the option or the variable that has the value, for the message
   /// @param parser throws an [IllegalArgumentException] for a wrong value, as a [Reader] does
-  public static <T> T parse(String source, String value, Function<String, T> parser)
-      throws ClusterException {
+  public static <T> T parse(String source, String value, Function<String, T> parser) {
     try {
       return parser.apply(value);
     } catch (IllegalArgumentException e) {
@@ -62,7 +61,7 @@ public final class Options {
   ///
   /// @throws ClusterException if the option is empty: `--tls-ca "$CA"` without a value for `CA`
   ///   must not run the command without TLS
-  static String file(OptionSpec option, Map<String, String> env) throws ClusterException {
+  static String file(OptionSpec option, Map<String, String> env) {
     String given = option.getValue();
     if (given != null && given.isEmpty()) {
       throw ClusterException.usage(option.longestName() + " is empty", "name a file");
@@ -88,8 +87,7 @@ public final class Options {
   }
 
   /// Refuses two options that name the same file, as one would overwrite the other's output.
-  public static void requireDifferentFiles(Path directory, OptionSpec one, OptionSpec other)
-      throws ClusterException {
+  public static void requireDifferentFiles(Path directory, OptionSpec one, OptionSpec other) {
     String first = one.getValue();
     String second = other.getValue();
     if (first != null
@@ -106,8 +104,7 @@ public final class Options {
   ///
   /// @param action the parameter that selects the action
   /// @param hint what to do instead
-  public static void refuse(PositionalParamSpec action, String hint, OptionSpec... options)
-      throws ClusterException {
+  public static void refuse(PositionalParamSpec action, String hint, OptionSpec... options) {
     CommandSpec command = action.command();
     for (OptionSpec option : options) {
       if (command.commandLine().getParseResult().hasMatchedOption(option)) {

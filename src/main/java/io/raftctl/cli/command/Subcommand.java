@@ -1,8 +1,8 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -45,6 +45,5 @@ public abstract class Subcommand {
   /// @throws ClusterException to end the command with this error and its exit code
   /// @throws IOException if a file or a stream of this machine has failed
   /// @throws io.raftctl.storage.StorageException if a data directory or a snapshot is unusable
-  public abstract ExitCode run(Report report)
-      throws ClusterException, IOException, InterruptedException;
+  public abstract ExitCode run(Report report) throws IOException, InterruptedException;
 }

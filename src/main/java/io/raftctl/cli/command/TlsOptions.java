@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
@@ -32,7 +32,7 @@ public final class TlsOptions {
   /// @param log receives a line when changed files are in use, or cannot be used
   /// @throws ClusterException if a setting is missing or a file is unusable
   public @Nullable TlsIdentity identity(
-      Map<String, String> env, Path directory, Consumer<String> log) throws ClusterException {
+      Map<String, String> env, Path directory, Consumer<String> log) {
     Path trusted = file(authorities, env, directory);
     Path shown = file(certificate, env, directory);
     Path secret = file(key, env, directory);
@@ -56,8 +56,7 @@ public final class TlsOptions {
   }
 
   /// The endpoints with the certificates and the token that the environment names. A user logs in.
-  public static Endpoints withEnvironment(Console console, Endpoints cluster)
-      throws ClusterException {
+  public static Endpoints withEnvironment(Console console, Endpoints cluster) {
     Syntax unset = new Syntax();
     TlsIdentity named = new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
     Endpoints secured =
@@ -66,8 +65,7 @@ public final class TlsOptions {
         new IdentityOptions(unset).credentials(console, secured, Duration.ofSeconds(5)));
   }
 
-  private static @Nullable Path file(OptionSpec option, Map<String, String> env, Path directory)
-      throws ClusterException {
+  private static @Nullable Path file(OptionSpec option, Map<String, String> env, Path directory) {
     String name = Options.file(option, env);
     return name.isEmpty() ? null : directory.resolve(name);
   }

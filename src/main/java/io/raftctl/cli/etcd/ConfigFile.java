@@ -1,7 +1,7 @@
 package io.raftctl.cli.etcd;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ final class ConfigFile {
   }
 
   /// The settings by the names of their flags. Their sources name their lines.
-  static Map<String, FlagValues.Setting> read(Path directory, String name) throws ClusterException {
+  static Map<String, FlagValues.Setting> read(Path directory, String name) {
     ConfigFile file = new ConfigFile(name);
     Node root = file.parse(directory.resolve(name));
     for (NodeTuple setting : root == null ? List.<NodeTuple>of() : file.pairs(root, 0)) {
@@ -73,7 +73,7 @@ final class ConfigFile {
   }
 
   /// The first document; null if there is none.
-  private @Nullable Node parse(Path file) throws ClusterException {
+  private @Nullable Node parse(Path file) {
     byte[] bytes;
     try (InputStream input = Files.newInputStream(file)) {
       bytes = input.readNBytes(BYTES_MAX + 1);
@@ -99,7 +99,7 @@ final class ConfigFile {
     }
   }
 
-  private List<NodeTuple> pairs(Node node, int merges) throws ClusterException {
+  private List<NodeTuple> pairs(Node node, int merges) {
     if (node instanceof MappingNode mapping && merges <= MERGES_MAX) {
       List<NodeTuple> all = new ArrayList<>();
       for (NodeTuple pair : mapping.getValue()) {
@@ -113,7 +113,7 @@ final class ConfigFile {
     throw ClusterException.usage(place(node) + ": expected lines of the form 'name: value'", HINT);
   }
 
-  private void add(String flag, NodeTuple setting) throws ClusterException {
+  private void add(String flag, NodeTuple setting) {
     Node value = setting.getValueNode();
     List<String> parts = new ArrayList<>();
     for (Node part : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
@@ -124,11 +124,11 @@ final class ConfigFile {
     settings.put(flag, new FlagValues.Setting(source, String.join(",", parts)));
   }
 
-  private String key(NodeTuple setting) throws ClusterException {
+  private String key(NodeTuple setting) {
     return text(setting.getKeyNode()).toLowerCase(Locale.ROOT);
   }
 
-  private String text(Node node) throws ClusterException {
+  private String text(Node node) {
     if (!(node instanceof ScalarNode scalar)) {
       throw ClusterException.usage(place(node) + ": expected a single value", HINT);
     }

@@ -12,7 +12,6 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.NodeSettings;
@@ -58,7 +57,7 @@ public final class EtcdCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     Console console = report.console();
     List<String> notes = new ArrayList<>();
     FlagValues given = flags.values(console.env(), console.directory(), notes::add);

@@ -2,8 +2,8 @@ package io.raftctl.cli.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -133,8 +133,7 @@ final class EtcdFlags {
   ///
   /// @param log takes a line for each setting that is ignored or changed
   /// @throws ClusterException if a flag is refused
-  FlagValues values(Map<String, String> env, Path directory, Consumer<String> log)
-      throws ClusterException {
+  FlagValues values(Map<String, String> env, Path directory, Consumer<String> log) {
     Map<String, FlagValues.Setting> settings = new TreeMap<>();
     options.forEach(
         (flag, option) -> {
@@ -162,8 +161,7 @@ final class EtcdFlags {
     return values;
   }
 
-  private static void check(@Nullable Flag flag, FlagValues.Setting setting, Consumer<String> log)
-      throws ClusterException {
+  private static void check(@Nullable Flag flag, FlagValues.Setting setting, Consumer<String> log) {
     if (flag == null) {
       log.accept(setting.source() + " is ignored, because etcd has no such setting");
     } else if (flag.treatment == Treatment.IGNORED && !setting.text().isEmpty()) {

@@ -1,10 +1,10 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
-import io.raftctl.client.ClusterException;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
@@ -52,7 +52,7 @@ final class FlagSettings {
   /// @param log receives lines about certificates, and about unused data
   /// @throws ClusterException if a value is wrong, a file is unusable, or the node cannot join its
   ///   cluster
-  static NodeSettings of(FlagValues flags, Path directory, NodeLog log) throws ClusterException {
+  static NodeSettings of(FlagValues flags, Path directory, NodeLog log) {
     long heartbeat =
         flags.number("heartbeat-interval", 100, HEARTBEAT_MILLIS_MIN, ELECTION_MILLIS_MAX);
     long election =
@@ -104,8 +104,7 @@ final class FlagSettings {
   }
 
   /// The URLs on which the node listens for members. The first is the one that they connect to.
-  private static List<EtcdUrl> portsForMembers(FlagValues flags, List<EtcdUrl> advertised)
-      throws ClusterException {
+  private static List<EtcdUrl> portsForMembers(FlagValues flags, List<EtcdUrl> advertised) {
     List<EtcdUrl> ports = new ArrayList<>(flags.urls("listen-peer-urls", PEER_URL));
     if (ports.isEmpty() || advertised.isEmpty()) {
       throw ClusterException.usage(
@@ -122,8 +121,7 @@ final class FlagSettings {
     return ports;
   }
 
-  private static EtcdSettings etcd(FlagValues flags, TlsFlags files, List<Address> members)
-      throws ClusterException {
+  private static EtcdSettings etcd(FlagValues flags, TlsFlags files, List<Address> members) {
     if (flags.has("listen-client-urls") && !flags.has("advertise-client-urls")) {
       throw ClusterException.usage(
           "--listen-client-urls needs --advertise-client-urls",
@@ -151,19 +149,19 @@ final class FlagSettings {
         learnersMax(flags));
   }
 
-  private static int learnersMax(FlagValues flags) throws ClusterException {
+  private static int learnersMax(FlagValues flags) {
     String flag = flags.nameOf("max-learners");
     return (int) flags.number(flag, flags.has(flag) ? 0 : 1, 0, Integer.MAX_VALUE);
   }
 
   /// Without a quota, the memory of the node is the limit.
-  private static long quotaBytes(FlagValues flags) throws ClusterException {
+  private static long quotaBytes(FlagValues flags) {
     long bytes = flags.number("quota-backend-bytes", 0, Long.MIN_VALUE, Long.MAX_VALUE);
     return bytes > 0 ? bytes : Long.MAX_VALUE;
   }
 
   /// raftctl signs logins with its own key, so only the `ttl` of a JSON Web Token counts.
-  private static Logins.Lifetime loginLifetime(FlagValues flags) throws ClusterException {
+  private static Logins.Lifetime loginLifetime(FlagValues flags) {
     Duration idle = Duration.ofSeconds(flags.number("auth-token-ttl", 300, 1, Integer.MAX_VALUE));
     return flags.parse(
         "auth-token",
@@ -177,7 +175,7 @@ final class FlagSettings {
         });
   }
 
-  private static Retention retention(FlagValues flags) throws ClusterException {
+  private static Retention retention(FlagValues flags) {
     String mode =
         flags.parse(
             "auto-compaction-mode", "periodic", it -> Options.oneOf(it, "periodic", "revision"));

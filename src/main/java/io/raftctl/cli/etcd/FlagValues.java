@@ -1,7 +1,7 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
-import io.raftctl.client.ClusterException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
   /// false.
   ///
   /// @throws ClusterException if its value is no such word
-  boolean isOn(String flag) throws ClusterException {
+  boolean isOn(String flag) {
     return parse(
         flag,
         "false",
@@ -51,7 +51,7 @@ record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
   /// @param standard the text to parse if the flag is not given or empty
   /// @param parser throws an [IllegalArgumentException] for a wrong value
   /// @throws ClusterException if the value is wrong; the message names its source
-  <T> T parse(String flag, String standard, Function<String, T> parser) throws ClusterException {
+  <T> T parse(String flag, String standard, Function<String, T> parser) {
     return Options.parse(source(flag), text(flag, standard), parser);
   }
 
@@ -65,7 +65,7 @@ record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
   }
 
   /// The URLs of a flag. Unix sockets are ignored.
-  List<EtcdUrl> urls(String flag, String standard) throws ClusterException {
+  List<EtcdUrl> urls(String flag, String standard) {
     List<EtcdUrl> urls = new ArrayList<>();
     for (String url : parts(text(flag, standard))) {
       if (url.matches("unixs?:.*")) {
@@ -81,7 +81,7 @@ record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
   ///
   /// @param standard the value if the flag is not given, or 0
   /// @throws ClusterException if it is no number
-  long number(String flag, long standard, long min, long max) throws ClusterException {
+  long number(String flag, long standard, long min, long max) {
     BigInteger given = parse(flag, "0", FlagValues::number);
     BigInteger used = given.max(BigInteger.valueOf(min)).min(BigInteger.valueOf(max));
     if (given.signum() != 0 && !used.equals(given)) {

@@ -3,15 +3,15 @@ package io.raftctl.cli.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeLog;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.FileErrors;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.etcd.file.RestoredDirectory;
@@ -59,8 +59,7 @@ record InitialMembers(
       List<EtcdUrl> own,
       ClientCredentials credentials,
       MemberDirectory directory,
-      NodeLog log)
-      throws ClusterException {
+      NodeLog log) {
     try {
       InitialMembers found = find(flags, own, credentials, directory, log);
       return flags.isOn("force-new-cluster") ? found.alone(directory, log) : found;
@@ -80,7 +79,7 @@ record InitialMembers(
       ClientCredentials credentials,
       MemberDirectory directory,
       NodeLog log)
-      throws ClusterException, IOException {
+      throws IOException {
     List<RestoredDirectory.Member> restored =
         directory.ofEtcd().exists() ? directory.ofEtcd().members() : List.of();
     if (restored == null) {
@@ -134,8 +133,7 @@ record InitialMembers(
 
   /// Makes this node the only member of a new cluster with its data. As in etcd, a node without
   /// data starts as usual.
-  private InitialMembers alone(MemberDirectory directory, NodeLog log)
-      throws ClusterException, IOException {
+  private InitialMembers alone(MemberDirectory directory, NodeLog log) throws IOException {
     if (directory.owner() == null) {
       return this;
     }
@@ -160,7 +158,7 @@ record InitialMembers(
 
   /// Asks the other members for the cluster and for the id that it has given to this node.
   private static InitialMembers lookUp(
-      List<EtcdUrl> own, List<EtcdUrl> all, ClientCredentials credentials) throws ClusterException {
+      List<EtcdUrl> own, List<EtcdUrl> all, ClientCredentials credentials) {
     List<Address> others =
         all.stream().filter(url -> !url.isAmong(own)).map(EtcdUrl::address).toList();
     if (others.isEmpty()) {
@@ -198,8 +196,7 @@ record InitialMembers(
   ///
   /// @param own the URLs of this node; empty to keep the one in the file
   private static @Nullable InitialMembers read(
-      List<EtcdUrl> own, DataDirectory.Identity identity, Path file)
-      throws ClusterException, IOException {
+      List<EtcdUrl> own, DataDirectory.Identity identity, Path file) throws IOException {
     if (!Files.exists(file)) {
       return null;
     }

@@ -1,7 +1,7 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.Address;
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import java.util.ArrayList;
@@ -21,8 +21,7 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
   /// @param isTls whether this node uses TLS with other members
   /// @param restored the members that etcd's restore has written; empty without one
   static ListedMembers of(
-      FlagValues flags, List<EtcdUrl> own, boolean isTls, List<RestoredDirectory.Member> restored)
-      throws ClusterException {
+      FlagValues flags, List<EtcdUrl> own, boolean isTls, List<RestoredDirectory.Member> restored) {
     String name = flags.text("name", FlagSettings.NAME);
     boolean isListed = !flags.text("initial-cluster", DEFAULT).equals(DEFAULT);
     SortedMap<String, List<EtcdUrl>> all = new TreeMap<>();
@@ -56,7 +55,7 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
 
   /// The URLs of this node for other members. As in etcd, a joining member needs to name them only
   /// in `--initial-cluster`.
-  static List<EtcdUrl> ownUrls(FlagValues flags) throws ClusterException {
+  static List<EtcdUrl> ownUrls(FlagValues flags) {
     List<EtcdUrl> advertised = flags.urls("initial-advertise-peer-urls", FlagSettings.PEER_URL);
     boolean joins = flags.text("initial-cluster-state", "new").equals("existing");
     if (!joins || flags.has("initial-advertise-peer-urls")) {
@@ -68,7 +67,7 @@ record ListedMembers(String name, SortedMap<String, List<EtcdUrl>> byName) {
   }
 
   /// Without the other members, each node would found a cluster of its own.
-  private static void requireNoDiscovery(FlagValues flags) throws ClusterException {
+  private static void requireNoDiscovery(FlagValues flags) {
     for (String flag : List.of("discovery", "discovery-srv", "discovery-endpoints")) {
       if (flags.has(flag)) {
         throw ClusterException.usage(

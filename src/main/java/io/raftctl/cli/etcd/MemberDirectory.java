@@ -1,8 +1,8 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.log.ClusterRecovery;
 import io.raftctl.cli.snapshot.EtcdSnapshots;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.RestoredDirectory;
@@ -126,8 +126,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
 
   /// Refuses a snapshot that was restored beside the copy of another one. The times of the files
   /// alone do not show that, because copying a directory changes them.
-  void requireNoNewerSnapshot(String cluster, Consumer<String> log)
-      throws IOException, ClusterException {
+  void requireNoNewerSnapshot(String cluster, Consumer<String> log) throws IOException {
     Path identity = data().resolve(DataDirectory.IDENTITY);
     if (!Files.exists(ofEtcd.database())
         || Files.getLastModifiedTime(ofEtcd.database())
@@ -146,7 +145,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
   /// Replaces the data by those of a new cluster, as `raftctl recover` makes them.
   ///
   /// @return the folder that keeps the old data
-  Path force(NodeId id) throws IOException, ClusterException {
+  Path force(NodeId id) throws IOException {
     Path old = data();
     if (old.equals(root())) {
       throw ClusterException.usage(
@@ -180,7 +179,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
   }
 
   /// Refuses the parent of a data directory, in which the node would start without data.
-  void requireNoNodesInside() throws ClusterException, IOException {
+  void requireNoNodesInside() throws IOException {
     if (!Files.isDirectory(root())) {
       return;
     }

@@ -1,8 +1,8 @@
 package io.raftctl.cli.etcd;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.PrivateFiles;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
@@ -27,7 +27,7 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
   /// The ports for clients at these URLs.
   ///
   /// @throws ClusterException if a file is missing or unusable
-  List<Listener> listeners(List<EtcdUrl> urls) throws ClusterException {
+  List<Listener> listeners(List<EtcdUrl> urls) {
     boolean isTls = urls.stream().anyMatch(EtcdUrl::isTls);
     boolean needsCertificate = flags.has("trusted-ca-file");
     if (isTls && flags.isOn("client-cert-auth") && !needsCertificate) {
@@ -46,7 +46,7 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
         .toList();
   }
 
-  private TlsIdentity ofClients(List<EtcdUrl> urls) throws ClusterException {
+  private TlsIdentity ofClients(List<EtcdUrl> urls) {
     TrustRules rules =
         new TrustRules(
             false,
@@ -61,7 +61,7 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
   ///
   /// @param advertised the URLs of this member
   /// @throws ClusterException if a file is missing or unusable
-  @Nullable NodeTls ofMembers(EtcdUrl listen, List<EtcdUrl> advertised) throws ClusterException {
+  @Nullable NodeTls ofMembers(EtcdUrl listen, List<EtcdUrl> advertised) {
     if (!listen.isTls()) {
       return null;
     }
@@ -80,20 +80,19 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
     return new NodeTls(identity, outgoing, NodeTls.Mode.REQUIRE, lowest());
   }
 
-  private TlsVersion lowest() throws ClusterException {
+  private TlsVersion lowest() {
     return flags.parse("tls-min-version", "TLS1.2", TlsVersion::parse);
   }
 
   /// As in etcd, a given certificate wins over `--auto-tls`.
-  private boolean isAutomatic(String prefix) throws ClusterException {
+  private boolean isAutomatic(String prefix) {
     return flags.isOn(prefix + "auto-tls") && !flags.has(prefix + "cert-file");
   }
 
   /// @param authorities null if none is asked for
   /// @param urls their hosts are named in an automatic certificate
   private TlsIdentity identity(
-      String prefix, @Nullable Path authorities, TrustRules rules, List<EtcdUrl> urls)
-      throws ClusterException {
+      String prefix, @Nullable Path authorities, TrustRules rules, List<EtcdUrl> urls) {
     boolean isAutomatic = isAutomatic(prefix);
     Path fixtures = data.resolve("fixtures").resolve(prefix.isEmpty() ? "client" : "peer");
     Path certificate = isAutomatic ? fixtures.resolve("cert.pem") : file(prefix + "cert-file");
@@ -116,11 +115,11 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
     }
   }
 
-  private @Nullable Path optionalFile(String flag) throws ClusterException {
+  private @Nullable Path optionalFile(String flag) {
     return flags.has(flag) ? file(flag) : null;
   }
 
-  private Path file(String flag) throws ClusterException {
+  private Path file(String flag) {
     if (!flags.has(flag)) {
       throw ClusterException.usage("URLs with https need --" + flag, "name the file");
     }

@@ -1,5 +1,6 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
@@ -8,7 +9,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.EventParser;
@@ -56,7 +56,7 @@ public final class ExplainCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     Subject wanted = Options.read(() -> Subject.parse(subject.getValue(), name.getValue()));
     String page = from.getValue();
     Long moment = at.getValue();
@@ -78,8 +78,7 @@ public final class ExplainCommand extends Subcommand {
     return new Printer(report, until, RunTime::text).print(wanted, run);
   }
 
-  private static ExitCode live(Subject wanted, ClusterClient cluster, Report report)
-      throws ClusterException {
+  private static ExitCode live(Subject wanted, ClusterClient cluster, Report report) {
     if (wanted instanceof Subject.Request(String id)) {
       return new LiveRequest(cluster, report).explain(Options.read(() -> RequestId.parse(id)));
     }

@@ -4,7 +4,6 @@ import io.raftctl.api.RequestId;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.lab.page.explanation.AboutRequest;
@@ -16,7 +15,7 @@ import java.util.List;
 
 /// Explains the outcome of a request to a running cluster. The exit codes are those of `outcome`.
 record LiveRequest(ClusterClient cluster, Report report) {
-  ExitCode explain(RequestId id) throws ClusterException {
+  ExitCode explain(RequestId id) {
     String name = id.toString();
     return switch (cluster.outcome(id, 0, false)) {
       case RequestStatus.Applied(Done first) -> {

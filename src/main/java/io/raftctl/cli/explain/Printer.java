@@ -2,12 +2,11 @@ package io.raftctl.cli.explain;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.page.explanation.ExplainedRun;
 import io.raftctl.lab.page.explanation.Explanation;
 import io.raftctl.lab.page.explanation.Moment;
@@ -45,7 +44,7 @@ final class Printer {
     this.time = time;
   }
 
-  ExitCode print(Subject subject, ExplainedRun run) throws ClusterException {
+  ExitCode print(Subject subject, ExplainedRun run) {
     switch (subject) {
       case Subject.Cluster _ -> print(List.of(run.cluster()), run, it -> !it.sentence().minor());
       case Subject.Leader _ -> {
@@ -70,7 +69,7 @@ final class Printer {
     return ExitCode.DONE;
   }
 
-  private void requireKnown(NodeId id, ExplainedRun run) throws ClusterException {
+  private void requireKnown(NodeId id, ExplainedRun run) {
     List<NodeId> nodes = run.nodes();
     if (!nodes.contains(id)) {
       String ids = nodes.stream().map(NodeId::value).collect(Collectors.joining(", "));
@@ -80,7 +79,7 @@ final class Printer {
     }
   }
 
-  private Explanation request(String id, ExplainedRun run) throws ClusterException {
+  private Explanation request(String id, ExplainedRun run) {
     Explanation request = id.matches("[0-9]{1,18}") ? run.request(Long.parseLong(id)) : null;
     if (request == null) {
       throw notFound(
@@ -91,7 +90,7 @@ final class Printer {
   }
 
   private static ClusterException notFound(String message, String hint) {
-    return new ClusterException(new Problem(ErrorCode.NOT_FOUND, message, hint));
+    return new ClusterException(ErrorCode.NOT_FOUND, message, hint);
   }
 
   private void print(List<Explanation> explanations, ExplainedRun run, Predicate<Moment> concerns) {

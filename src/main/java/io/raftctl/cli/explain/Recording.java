@@ -1,8 +1,8 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.page.RecordedPage;
 import io.raftctl.node.events.Event;
 import java.io.IOException;
@@ -21,7 +21,7 @@ final class Recording {
 
   /// @return at least one event
   /// @throws ClusterException if the file is not such a page
-  static List<Event> read(Path directory, String name) throws ClusterException, IOException {
+  static List<Event> read(Path directory, String name) throws IOException {
     try {
       List<Event> events = RecordedPage.events(TextInput.read(directory.resolve(name)));
       if (events.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.raftctl.cli.learn;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
@@ -10,7 +11,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.LessonReader;
@@ -62,7 +62,7 @@ public final class LearnCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     Progress progress = new Progress(report.console().env());
     String name = first.getValue();
     String shown = second.getValue();
@@ -92,8 +92,7 @@ public final class LearnCommand extends Subcommand {
   }
 
   /// @param name null for the whole course
-  private ExitCode writePages(Report report, @Nullable String name)
-      throws ClusterException, IOException {
+  private ExitCode writePages(Report report, @Nullable String name) throws IOException {
     PageOpener opener = new PageOpener(report.console().env());
     boolean isKept = pages.getValue() != null;
     LessonPages writer =
@@ -113,8 +112,7 @@ public final class LearnCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private static ExitCode list(Report report, Progress progress)
-      throws ClusterException, IOException {
+  private static ExitCode list(Report report, Progress progress) throws IOException {
     for (String name : Course.NAMES) {
       Lesson lesson = Course.lesson(name);
       int number = Course.NAMES.indexOf(name) + 1;
@@ -130,7 +128,7 @@ public final class LearnCommand extends Subcommand {
   }
 
   /// The text of the lesson with this name, or else of the file.
-  private static String text(String name, Console console) throws ClusterException, IOException {
+  private static String text(String name, Console console) throws IOException {
     String own = Course.text(name);
     String text = own != null ? own : ScenarioFiles.read(name, console);
     if (text == null) {
@@ -140,7 +138,7 @@ public final class LearnCommand extends Subcommand {
   }
 
   private static ExitCode teach(Report report, String name, boolean atTask, Progress progress)
-      throws ClusterException, IOException {
+      throws IOException {
     Console console = report.console();
     Lesson lesson = LessonReader.read(name, text(name, console));
     if (atTask && lesson.task() == null) {

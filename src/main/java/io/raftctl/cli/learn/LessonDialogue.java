@@ -1,7 +1,6 @@
 package io.raftctl.cli.learn;
 
 import io.raftctl.cli.scenario.StoryText;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Lesson.Choice;
 import io.raftctl.lab.learn.Lesson.Question;
@@ -27,9 +26,7 @@ final class LessonDialogue {
   }
 
   /// The student has left, or the input has ended.
-  static final class Left extends Exception {
-    private static final long serialVersionUID = 1;
-  }
+  static final class Left extends Exception {}
 
   private static final List<String> LEAVING = List.of("quit", "exit");
 
@@ -122,7 +119,7 @@ final class LessonDialogue {
   }
 
   /// Returns when the student has solved the task, or skips it.
-  void setTask(Lesson lesson, Task task) throws ClusterException, IOException, Left {
+  void setTask(Lesson lesson, Task task) throws IOException, Left {
     TaskAttempt attempt = new TaskAttempt(lesson, task, StoryText.FAILURES);
     text.heading("Your task");
     text.paragraph(task.text());
@@ -163,7 +160,7 @@ final class LessonDialogue {
     }
   }
 
-  private void undo(TaskAttempt attempt) throws ClusterException {
+  private void undo(TaskAttempt attempt) {
     String undone = attempt.undo();
     text.output(undone == null ? "there is nothing to undo" : "undone: " + undone);
     show(attempt);

@@ -5,7 +5,6 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Lesson.Question;
@@ -39,7 +38,7 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
   }
 
   /// Writes all lessons with links between them, and returns the file of their index.
-  Path writeCourse() throws ClusterException, IOException {
+  Path writeCourse() throws IOException {
     SequencedMap<String, String> titles = new LinkedHashMap<>();
     for (String name : Course.NAMES) {
       Lesson lesson = Course.lesson(name);
@@ -57,11 +56,11 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
   }
 
   /// Writes one lesson without links, and returns its file.
-  Path write(Lesson lesson) throws ClusterException, IOException {
+  Path write(Lesson lesson) throws IOException {
     return save(file(lesson.source()), lesson.title(), StoryPage.lesson(data(lesson)));
   }
 
-  private Path save(String name, String title, String html) throws ClusterException, IOException {
+  private Path save(String name, String title, String html) throws IOException {
     Path file = PageFile.folder(report.console().directory(), folder).resolve(name);
     PageFile.publish(file, html);
     if (listsFiles) {
@@ -73,7 +72,7 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
     return file;
   }
 
-  private static JsonData data(Lesson lesson) throws ClusterException {
+  private static JsonData data(Lesson lesson) {
     PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, true);
     JsonData data = run(played.story()).and("title", lesson.title());
     Story broken = played.broken();

@@ -2,6 +2,7 @@ package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.Durations;
@@ -9,7 +10,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.FaultRequests;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.script.Times;
@@ -125,7 +125,7 @@ public final class BreakCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of(verb));
     words.addAll(nodes == null ? List.of() : Options.all(nodes));
     Duration time = lasts == null ? null : lasts.getValue();

@@ -1,11 +1,11 @@
 package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Table;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
@@ -31,7 +31,7 @@ record ClusterActions(
     @Nullable String target) {
   static final List<String> NAMES = List.of("ls", "attach", "stop", "rm");
 
-  ExitCode run(String action, Report report) throws ClusterException, IOException {
+  ExitCode run(String action, Report report) throws IOException {
     return switch (action) {
       case "ls" -> list(report);
       case "attach" -> attach();
@@ -40,7 +40,7 @@ record ClusterActions(
     };
   }
 
-  private ExitCode list(Report report) throws ClusterException {
+  private ExitCode list(Report report) {
     List<ClusterDescription> clusters = target == null ? registry.list() : registry.find(target);
     Table table = new Table("NAME", "STATE", "NODES", "ENDPOINTS", "DIRECTORY");
     for (ClusterDescription cluster : clusters) {
@@ -57,19 +57,19 @@ record ClusterActions(
     return ExitCode.DONE;
   }
 
-  private ExitCode attach() throws ClusterException, IOException {
+  private ExitCode attach() throws IOException {
     ClusterDescription cluster = one(State.DETACHED, "attach");
     ClusterSession.Input input = session.open(script);
     return session.visit(LocalCluster.attach(cluster, registry, JavaNodeProgram.small()), input);
   }
 
-  private ExitCode stop(Report report) throws ClusterException {
+  private ExitCode stop(Report report) {
     ClusterDescription cluster = one(State.DETACHED, "stop");
     LocalCluster.stop(cluster, registry, JavaNodeProgram.small());
     return print("stopped", cluster, report);
   }
 
-  private ExitCode remove(Report report) throws ClusterException {
+  private ExitCode remove(Report report) {
     if (target == null) {
       throw ClusterException.usage(
           "rm needs the name of a cluster", "'raftctl local-cluster ls' lists all clusters");
@@ -85,7 +85,7 @@ record ClusterActions(
   }
 
   /// The cluster to act on: the named one, or the only one in the `usual` state.
-  private ClusterDescription one(State usual, String action) throws ClusterException {
+  private ClusterDescription one(State usual, String action) {
     List<ClusterDescription> found =
         target == null
             ? registry.list().stream().filter(it -> it.state() == usual).toList()
@@ -114,7 +114,7 @@ record ClusterActions(
     return cluster;
   }
 
-  private static void refuse(ClusterDescription cluster, String action) throws ClusterException {
+  private static void refuse(ClusterDescription cluster, String action) {
     State state = cluster.state();
     if (action.equals("attach") && cluster.running() && !Files.exists(cluster.directory())) {
       throw ClusterException.local(

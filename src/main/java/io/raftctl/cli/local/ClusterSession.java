@@ -1,11 +1,11 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.FaultKeeper;
 import io.raftctl.lab.cluster.LocalCluster;
@@ -52,7 +52,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   ///
   /// @param script a file, or `-` for standard input. If it is null, a prompt opens on a terminal;
   ///   without a terminal, standard input is read
-  Input open(@Nullable String script) throws ClusterException {
+  Input open(@Nullable String script) {
     if (script == null && Console.hasTerminal()) {
       return new Input(null, "");
     }
@@ -65,7 +65,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   /// The text of a script.
   ///
   /// @param option the option that has named it
-  String read(String script, String option) throws ClusterException {
+  String read(String script, String option) {
     try {
       return TextInput.read(report.console().directory().resolve(script));
     } catch (CharacterCodingException e) {
@@ -79,7 +79,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   }
 
   /// Makes this process run the faults of commands such as `raftctl kill`.
-  FaultKeeper keeper(LocalCluster cluster) throws ClusterException {
+  FaultKeeper keeper(LocalCluster cluster) {
     return new FaultKeeper(
         cluster,
         words -> {
@@ -91,7 +91,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   }
 
   /// Runs the lines on a cluster that ends with this process.
-  ExitCode supervise(LocalCluster cluster, Input input) throws ClusterException, IOException {
+  ExitCode supervise(LocalCluster cluster, Input input) throws IOException {
     try (cluster) {
       keeper(cluster).start();
       if (input.lines() != null) {
@@ -111,15 +111,15 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
 
   /// Runs the lines on a cluster that continues after this session. Does not wait for a leader,
   /// because a session may be needed to repair a cluster without one.
-  ExitCode visit(LocalCluster cluster, Input input) throws ClusterException, IOException {
+  ExitCode visit(LocalCluster cluster, Input input) throws IOException {
     cluster.members().dropRemoved(Duration.ZERO);
     return runSession(
         cluster, input, "exit or Ctrl-D leaves it running", "the cluster is still running");
   }
 
   /// Starts a cluster and leaves it running.
-  ExitCode detach(ClusterPlan plan, ClusterRegistry registry, LocalCluster.Preparation preparation)
-      throws ClusterException {
+  ExitCode detach(
+      ClusterPlan plan, ClusterRegistry registry, LocalCluster.Preparation preparation) {
     LocalCluster cluster = LocalCluster.start(plan, registry, JavaNodeProgram.small(), preparation);
     try {
       awaitLeader(cluster);
@@ -147,13 +147,8 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     return cluster.url(cluster.nodes().getFirst().http());
   }
 
-  /// Opens a page.
-  private interface Opening {
-    void run() throws ClusterException;
-  }
-
   /// Only reports a failure, because the cluster is useful without a browser.
-  private void open(Opening opening) {
+  private void open(Runnable opening) {
     try {
       opening.run();
     } catch (ClusterException e) {
@@ -164,7 +159,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   /// @param farewell a hint for the user about the end of the session
   /// @param outcome the state of the cluster, printed if there was no line to run
   private ExitCode runSession(LocalCluster cluster, Input input, String farewell, String outcome)
-      throws ClusterException, IOException {
+      throws IOException {
     BufferedReader lines = input.lines();
     try (SessionPages pages = new SessionPages(cluster, report.console())) {
       if (lines != null && isToSave(lines)) {
@@ -178,7 +173,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   /// first line, so that the saved page shows the effects of all lines.
   ///
   /// @throws ClusterException if those lines are not UTF-8. They cannot be read again
-  static boolean isToSave(BufferedReader lines) throws ClusterException, IOException {
+  static boolean isToSave(BufferedReader lines) throws IOException {
     char[] text = new char[LOOKAHEAD_CHARS];
     int count = 0;
     lines.mark(text.length);
@@ -199,7 +194,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
 
   private ExitCode runSession(
       LocalCluster cluster, Input input, String farewell, String outcome, SessionPages pages)
-      throws ClusterException, IOException {
+      throws IOException {
     BufferedReader lines = input.lines();
     Transcript transcript = new Transcript();
     PrintStream out = report.console().out();
@@ -235,7 +230,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     return ExitCode.DONE;
   }
 
-  static void awaitLeader(LocalCluster cluster) throws ClusterException {
+  static void awaitLeader(LocalCluster cluster) {
     Duration timeout = cluster.description().stretched(FIRST_LEADER_TIMEOUT);
     if (cluster.await(view -> view.leader().isPresent(), timeout).leader().isEmpty()) {
       throw ClusterException.unavailable(

@@ -2,9 +2,9 @@ package io.raftctl.cli.local;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.script.ScriptCheck;
 import io.raftctl.lab.script.ScriptRunner;
@@ -37,7 +37,7 @@ final class FaultScript {
   private volatile boolean hasFailed;
 
   /// Reads the script, and refuses one with a mistake.
-  FaultScript(ClusterSession session, String file, int nodes) throws ClusterException {
+  FaultScript(ClusterSession session, String file, int nodes) {
     this.session = session;
     this.file = file;
     this.text = session.read(file, "--faults");

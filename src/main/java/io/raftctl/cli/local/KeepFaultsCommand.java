@@ -1,9 +1,9 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
@@ -31,10 +31,10 @@ public final class KeepFaultsCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException {
+  public ExitCode run(Report report) {
     String place = directory.getValue();
     ClusterDescription cluster =
-        ClusterDirectory.of(Path.of(place))
+        new ClusterDirectory(Path.of(place))
             .read()
             .filter(ClusterDescription::detached)
             .orElseThrow(() -> ClusterException.usage("no detached cluster is in " + place, ""));

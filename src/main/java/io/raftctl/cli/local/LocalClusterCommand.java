@@ -1,12 +1,12 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
@@ -104,7 +104,7 @@ public final class LocalClusterCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     ClusterRegistry registry = ClusterRegistry.ofUser(report.console().env());
     String chosen = action.getValue();
     if (chosen != null) {
@@ -121,8 +121,7 @@ public final class LocalClusterCommand extends Subcommand {
     return actions.run(chosen, report);
   }
 
-  private ExitCode start(ClusterRegistry registry, Report report)
-      throws ClusterException, IOException {
+  private ExitCode start(ClusterRegistry registry, Report report) throws IOException {
     if (Options.isSet(detach) && script.getValue() != null) {
       throw ClusterException.usage(
           "--detach and --script cannot be combined",
@@ -144,7 +143,7 @@ public final class LocalClusterCommand extends Subcommand {
     return session.supervise(cluster, input);
   }
 
-  private ClusterPlan plan(Console console) throws ClusterException {
+  private ClusterPlan plan(Console console) {
     String called = Options.valueOr(name, DEFAULT_NAME);
     String place = data.getValue();
     if (place != null && Options.isSet(ephemeral)) {
@@ -154,7 +153,7 @@ public final class LocalClusterCommand extends Subcommand {
     ClusterPlan plan =
         new ClusterPlan(
             called,
-            ClusterDirectory.of(
+            new ClusterDirectory(
                 place == null
                     ? console.directory().resolve(DATA_FOLDER).resolve(called)
                     : console.directory().resolve(place)),
@@ -195,7 +194,7 @@ public final class LocalClusterCommand extends Subcommand {
     return new ClusterSession(report, commandLine, Options.isSet(open));
   }
 
-  private void refuseUnusedOptions(String chosen) throws ClusterException {
+  private void refuseUnusedOptions(String chosen) {
     String hint = "use it when you start a cluster";
     Options.refuse(
         action, hint, nodes, name, data, ephemeral, basePort, slow, paper, tls, restore, detach);

@@ -1,10 +1,10 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
@@ -41,7 +41,7 @@ final class LocalClusterOption {
             });
   }
 
-  ClusterDescription find(Console console) throws ClusterException, IOException {
+  ClusterDescription find(Console console) throws IOException {
     ClusterRegistry registry = ClusterRegistry.ofUser(console.env());
     String named = name.getValue();
     if (named != null) {
@@ -56,7 +56,7 @@ final class LocalClusterOption {
             "start one with 'raftctl local-cluster --detach', or use 'raftctl with-cluster'");
     Path directory = endpoints.localCluster();
     if (directory != null) {
-      return one(ClusterDirectory.of(directory).read().stream().toList(), none);
+      return one(new ClusterDirectory(directory).read().stream().toList(), none);
     }
     if (endpoints.directory() != null) { // Nothing has named a node.
       return one(
@@ -66,7 +66,7 @@ final class LocalClusterOption {
     List<ClusterDescription> found =
         own.isEmpty()
             ? List.of()
-            : serving(endpoints, ClusterDirectory.of(Path.of(own)).read().stream().toList());
+            : serving(endpoints, new ClusterDirectory(Path.of(own)).read().stream().toList());
     return one(
         found.isEmpty() ? serving(endpoints, registry.list()) : found,
         ClusterException.unavailable(
@@ -87,8 +87,7 @@ final class LocalClusterOption {
   }
 
   /// A detached cluster counts as running even if all its nodes were killed.
-  private static ClusterDescription one(List<ClusterDescription> found, ClusterException none)
-      throws ClusterException {
+  private static ClusterDescription one(List<ClusterDescription> found, ClusterException none) {
     if (found.isEmpty()) {
       throw none;
     }

@@ -1,6 +1,7 @@
 package io.raftctl.cli.local;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.process.InheritedState;
 import java.io.File;
@@ -24,7 +25,7 @@ public record PageOpener(Map<String, String> env) {
 
   /// @throws ClusterException if no browser can be opened; the hint says what to do with the
   ///   address
-  void open(String address) throws ClusterException {
+  void open(String address) {
     if (shows(address)) {
       return;
     }
@@ -36,7 +37,7 @@ public record PageOpener(Map<String, String> env) {
   }
 
   /// @throws ClusterException if no browser can be opened; the hint names the file
-  public void open(Path file) throws ClusterException {
+  public void open(Path file) {
     Path page = file.toAbsolutePath().normalize();
     if (!shows(page.toUri().toString())) {
       throw ClusterException.local(NO_BROWSER, "open " + page + " in a browser, or set BROWSER");
@@ -48,7 +49,7 @@ public record PageOpener(Map<String, String> env) {
     return ClusterRegistry.stateFolder(env).resolve("pages");
   }
 
-  private boolean shows(String address) throws ClusterException {
+  private boolean shows(String address) {
     for (List<String> command : commands(address)) {
       if (starts(command)) {
         return true;
@@ -79,7 +80,7 @@ public record PageOpener(Map<String, String> env) {
     return commands;
   }
 
-  private static boolean starts(List<String> command) throws ClusterException {
+  private static boolean starts(List<String> command) {
     try {
       ProcessBuilder builder =
           new ProcessBuilder(command)
@@ -91,8 +92,7 @@ public record PageOpener(Map<String, String> env) {
     } catch (IOException e) {
       return false;
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.local("interrupted", "");
+      throw ClusterException.interrupted(ErrorCode.FAILED);
     }
   }
 }

@@ -2,12 +2,12 @@ package io.raftctl.cli.local;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.page.EventRecording;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.NodeProcess.State;
@@ -117,8 +117,7 @@ final class PageServer implements Routes, AutoCloseable {
     } catch (RequestException problem) {
       return HttpProblems.json(problem);
     } catch (ClusterException e) {
-      return HttpProblems.json(
-          new RequestException(e.problem().code(), e.problem().message(), e.problem().hint()));
+      return HttpProblems.json(new RequestException(e.problem()));
     } catch (RuntimeException e) {
       return HttpProblems.json(
           new RequestException(ErrorCode.FAILED, "internal error: " + e, "please report it"));
@@ -126,7 +125,7 @@ final class PageServer implements Routes, AutoCloseable {
   }
 
   /// Changes the process of one node.
-  private RouteResponse process(RouteRequest request) throws RequestException, ClusterException {
+  private RouteResponse process(RouteRequest request) {
     request.requireParameters(List.of());
     JsonRequest json = JsonRequest.parse(request.body(), List.of("node", "action"));
     String id = json.string("node");
@@ -154,7 +153,7 @@ final class PageServer implements Routes, AutoCloseable {
         200, JsonWriter.string().object().value("node", id).value("state", state).end().done());
   }
 
-  private static State stateAfter(String action) throws RequestException {
+  private static State stateAfter(String action) {
     return switch (action) {
       case "kill" -> State.DOWN;
       case "start", "resume" -> State.RUNNING;
@@ -163,7 +162,7 @@ final class PageServer implements Routes, AutoCloseable {
     };
   }
 
-  private NodeProcess node(String id) throws RequestException {
+  private NodeProcess node(String id) {
     return cluster
         .node(id)
         .orElseThrow(
@@ -177,7 +176,7 @@ final class PageServer implements Routes, AutoCloseable {
   /// Passes the request to the node that its parameter names. Without the parameter, the leader
   /// gets it, or else the first node that takes it. Paused nodes are left out: they accept
   /// requests, but do not answer them.
-  private RouteResponse forward(RouteRequest request) throws RequestException {
+  private RouteResponse forward(RouteRequest request) {
     request.requireParameters(List.of("node"));
     String only = request.query().get("node");
     byte[] body = request.method().equals("POST") ? request.body() : null;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import java.util.List;
@@ -55,8 +55,7 @@ final class ProgramOptions {
 
   /// The choice for a cluster that may have been started before. If it remembers its state machine,
   /// the variables do not count, and `--exec-protocol` alone changes the protocol of its program.
-  private Choice choice(Map<String, String> env, ClusterDirectory directory)
-      throws ClusterException {
+  private Choice choice(Map<String, String> env, ClusterDirectory directory) {
     if (!directory.remembersProgram()) {
       return choice(env);
     }
@@ -69,16 +68,16 @@ final class ProgramOptions {
   /// Refuses wrong values before a new cluster is started.
   ///
   /// @param env the environment, or an empty map if its variables do not count
-  void check(Map<String, String> env) throws ClusterException {
+  void check(Map<String, String> env) {
     check(choice(env));
   }
 
   /// Refuses wrong values before the cluster in this directory is started, perhaps again.
-  void check(Map<String, String> env, ClusterDirectory directory) throws ClusterException {
+  void check(Map<String, String> env, ClusterDirectory directory) {
     check(choice(env, directory));
   }
 
-  private static void check(Choice choice) throws ClusterException {
+  private static void check(Choice choice) {
     if (choice.command != null && choice.command.isBlank()) {
       throw ClusterException.usage("--exec needs a command", "see docs/use/exec.md");
     }
@@ -97,7 +96,7 @@ final class ProgramOptions {
   /// @param env as in [#check]
   LocalCluster.Preparation preparation(Map<String, String> env) {
     return cluster -> {
-      ClusterDirectory directory = ClusterDirectory.of(cluster.directory());
+      ClusterDirectory directory = new ClusterDirectory(cluster.directory());
       Choice choice = choice(env, directory);
       if (choice.command != null) {
         String name = choice.protocol == null ? PROTOCOLS.getFirst() : choice.protocol;

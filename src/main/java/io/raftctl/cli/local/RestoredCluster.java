@@ -1,12 +1,12 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.snapshot.EtcdSnapshots;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.NodeDescription;
@@ -28,7 +28,7 @@ import java.nio.file.Path;
 record RestoredCluster(Path file, String name, RestoreOptions changes, Report report)
     implements LocalCluster.Preparation {
   @Override
-  public void prepare(ClusterDescription cluster) throws ClusterException {
+  public void prepare(ClusterDescription cluster) {
     for (NodeDescription node : cluster.nodes()) {
       if (Files.exists(node.data())) {
         throw ClusterException.usage(

@@ -1,11 +1,12 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.page.EventRecording;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.page.ClusterPage;
@@ -58,15 +59,14 @@ final class SessionPages implements ClusterPages, AutoCloseable {
   /// Starts the recording if necessary, then waits until all events before this call are recorded.
   ///
   /// @return false if some nodes did not send their last events in time
-  boolean record() throws ClusterException {
+  boolean record() {
     startRecording();
     try {
       Map<String, NodeProcess.State> processes =
           cluster.nodes().stream().collect(Collectors.toMap(NodeProcess::id, NodeProcess::state));
       return recording.awaitNow(processes, LAST_EVENTS_MAX);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.local("interrupted", "");
+      throw ClusterException.interrupted(ErrorCode.FAILED);
     }
   }
 
@@ -77,7 +77,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
   }
 
   /// The address of the live page, which is served from now on.
-  synchronized String address() throws ClusterException {
+  synchronized String address() {
     startRecording();
     if (server == null) {
       try {
@@ -92,14 +92,14 @@ final class SessionPages implements ClusterPages, AutoCloseable {
   }
 
   @Override
-  public String open() throws ClusterException {
+  public String open() {
     String address = address();
     new PageOpener(console.env()).open(address);
     return "opened " + address;
   }
 
   @Override
-  public String save(String name, @Nullable Duration last) throws ClusterException {
+  public String save(String name, @Nullable Duration last) {
     Path file = console.directory().resolve(name);
     ClusterPage page = new ClusterPage();
     try {

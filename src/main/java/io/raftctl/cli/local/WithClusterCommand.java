@@ -1,12 +1,12 @@
 package io.raftctl.cli.local;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
@@ -85,7 +85,7 @@ public final class WithClusterCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, InterruptedException {
+  public ExitCode run(Report report) throws InterruptedException {
     List<String> words = command.words();
     if (words.isEmpty()) {
       return report.misused("with-cluster needs a command", "put it after --");
@@ -110,14 +110,14 @@ public final class WithClusterCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private ClusterPlan plan() throws ClusterException {
+  private ClusterPlan plan() {
     // The process id makes the name unique among running clusters.
     String name = "with-cluster-" + ProcessHandle.current().pid();
     OptionalInt count = LocalClusterCommand.number(nodes);
     ClusterPlan plan =
         new ClusterPlan(
             name,
-            ClusterDirectory.of(Path.of("")),
+            new ClusterDirectory(Path.of("")),
             count,
             OptionalInt.empty(),
             true,
@@ -129,7 +129,7 @@ public final class WithClusterCommand extends Subcommand {
     return plan;
   }
 
-  private LocalCluster start(ClusterPlan plan, ClusterRegistry registry) throws ClusterException {
+  private LocalCluster start(ClusterPlan plan, ClusterRegistry registry) {
     registry.deleteAbandoned(Path.of(System.getProperty("java.io.tmpdir")));
     return LocalCluster.start(
         plan.in(ClusterDirectory.temporary(plan.name())),
@@ -140,7 +140,7 @@ public final class WithClusterCommand extends Subcommand {
 
   private int run(
       List<String> words, LocalCluster cluster, @Nullable FaultScript script, Report report)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     CommandRun run = new CommandRun();
     PassedSignals signals = new PassedSignals();
     signals.passUserSignals();

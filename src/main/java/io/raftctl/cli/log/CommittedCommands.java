@@ -1,13 +1,12 @@
 package io.raftctl.cli.log;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.Reached;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.LogFeed;
 import java.time.Duration;
@@ -23,8 +22,7 @@ record CommittedCommands(AdminClient cluster, boolean all, Report report) {
   /// @param selector the node to read, or null for the most up-to-date one
   /// @param first the index to start at, or null for the first one of the node
   /// @param follow whether to wait for more entries at the end
-  ExitCode print(@Nullable String selector, @Nullable Long first, boolean follow)
-      throws ClusterException {
+  ExitCode print(@Nullable String selector, @Nullable Long first, boolean follow) {
     Reached reached = cluster.reach(selector);
     long oldest = reached.report().details().firstIndex();
     long begin = first != null ? first : oldest;
@@ -37,7 +35,7 @@ record CommittedCommands(AdminClient cluster, boolean all, Report report) {
         print(reached.endpoint(), begin, reached.report().commitIndex());
       }
     } catch (ClusterException e) {
-      boolean isGone = e.problem().code() == ErrorCode.NOT_FOUND;
+      boolean isGone = e.is(ErrorCode.NOT_FOUND);
       throw isGone && begin < oldest ? beginsAt(oldest, e) : e;
     }
     return ExitCode.DONE;
@@ -46,10 +44,10 @@ record CommittedCommands(AdminClient cluster, boolean all, Report report) {
   /// The same failure with the option of this command. The node names a parameter of its route.
   private static ClusterException beginsAt(long first, ClusterException failure) {
     return new ClusterException(
-        new Problem(ErrorCode.NOT_FOUND, failure.problem().message(), "use --from " + first));
+        ErrorCode.NOT_FOUND, failure.problem().message(), "use --from " + first);
   }
 
-  private void print(Address endpoint, long first, long last) throws ClusterException {
+  private void print(Address endpoint, long first, long last) {
     long next = first;
     while (next <= last && !report.console().isClosed()) {
       List<LogEntry> entries = cluster.log(endpoint, next, Duration.ZERO);
@@ -62,7 +60,7 @@ record CommittedCommands(AdminClient cluster, boolean all, Report report) {
   }
 
   /// Runs until this thread is interrupted, the output is closed, or no node can continue the log.
-  private void follow(LogFeed feed) throws ClusterException {
+  private void follow(LogFeed feed) {
     while (!report.console().isClosed() && !Thread.currentThread().isInterrupted()) {
       try {
         feed.next(FOLLOW_WAIT).forEach(this::show);

@@ -1,11 +1,11 @@
 package io.raftctl.cli.log;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeReport;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.Reached;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +27,7 @@ record LiveLog(
     String damage)
     implements LogSource {
   /// @param word HOST:PORT, an id, `leader` or `follower`
-  static LiveLog open(String word, AdminClient cluster) throws ClusterException {
+  static LiveLog open(String word, AdminClient cluster) {
     Reached reached =
         word.indexOf(':') >= 0
             ? cluster.reachAt(Options.read(() -> Address.parseEndpoint(word)))
@@ -71,7 +71,7 @@ record LiveLog(
     }
 
     @Override
-    public @Nullable LogRecord next() throws ClusterException {
+    public @Nullable LogRecord next() {
       if (next > lastIndex) {
         return null;
       }

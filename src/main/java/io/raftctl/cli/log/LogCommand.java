@@ -6,7 +6,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
@@ -62,7 +61,7 @@ public final class LogCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     Long first = from.getValue();
     if (first != null && first < 1) {
       return report.misused("--from must be 1 or more, not " + first, "see 'raftctl log --help'");
@@ -89,7 +88,7 @@ public final class LogCommand extends Subcommand {
     };
   }
 
-  private void refuseUnusedOptions(String wanted) throws ClusterException {
+  private void refuseUnusedOptions(String wanted) {
     Options.refuse(action, "use it with 'raftctl log' alone", node, follow);
     if (!wanted.equals(DUMP)) {
       Options.refuse(action, "use it with 'log dump'", all);

@@ -7,7 +7,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class LogDiff {
     this.report = report;
   }
 
-  ExitCode diff(List<String> words, long from) throws ClusterException, IOException {
+  ExitCode diff(List<String> words, long from) throws IOException {
     try {
       for (String word : words) {
         sources.add(LogSource.open(word, cluster, report.console()));
@@ -48,7 +47,7 @@ final class LogDiff {
     }
   }
 
-  private ExitCode compare(long from) throws ClusterException, IOException {
+  private ExitCode compare(long from) throws IOException {
     long first = from;
     List<Long> committed = new ArrayList<>();
     for (LogSource source : sources) {
@@ -81,7 +80,7 @@ final class LogDiff {
   /// @param committed the committed index of each log. After this index, a log may have entries
   ///   that were never committed, such as those of a former leader
   private @Nullable Difference firstDifference(long first, List<Long> committed)
-      throws ClusterException, IOException {
+      throws IOException {
     List<LogSource.Records> all = new ArrayList<>();
     sources.forEach(source -> all.add(source.records(first)));
     for (long index = first; index <= secondLast(); index++) {
@@ -106,8 +105,7 @@ final class LogDiff {
   }
 
   /// The next entry of a log, without those that were overwritten.
-  private LogEntry next(LogSource source, LogSource.Records records)
-      throws ClusterException, IOException {
+  private LogEntry next(LogSource source, LogSource.Records records) throws IOException {
     LogRecord record = records.next();
     while (record != null && record.replaced()) {
       record = records.next();

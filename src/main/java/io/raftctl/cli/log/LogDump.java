@@ -5,7 +5,6 @@ import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param all whether to show replaced records, too
 record LogDump(AdminClient cluster, boolean all, Report report) {
   /// @param first the index to start at, or null for the first that is there
-  ExitCode print(String word, @Nullable Long first) throws ClusterException, IOException {
+  ExitCode print(String word, @Nullable Long first) throws IOException {
     long damaged = 0;
     try (LogSource source = LogSource.open(word, cluster, report.console())) {
       if (source.isInUse() && !report.json()) {

@@ -1,9 +1,9 @@
 package io.raftctl.cli.log;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.NodeSelector;
 import java.io.Closeable;
@@ -39,7 +39,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
   @FunctionalInterface
   interface Records {
     /// The next one; null at the end.
-    @Nullable LogRecord next() throws ClusterException, IOException;
+    @Nullable LogRecord next() throws IOException;
   }
 
   /// One entry.
@@ -51,8 +51,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
 
   /// Opens the log that an argument names: a directory, if it exists or if the argument has a
   /// slash, or else a running node.
-  static LogSource open(String word, AdminClient cluster, Console console)
-      throws ClusterException, IOException {
+  static LogSource open(String word, AdminClient cluster, Console console) throws IOException {
     if (isDirectory(word, console)) {
       return DirectoryLog.open(word, console.directory().resolve(word));
     }
@@ -60,7 +59,7 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
   }
 
   /// Opens the log of a running node. The argument may also be a mistyped directory.
-  static LiveLog live(String word, AdminClient cluster) throws ClusterException {
+  static LiveLog live(String word, AdminClient cluster) {
     try {
       return LiveLog.open(word, cluster);
     } catch (ClusterException e) {
@@ -68,16 +67,14 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
       throw word.indexOf(':') >= 0 || NodeSelector.WORDS.contains(word)
           ? e
           : new ClusterException(
-              new Problem(
-                  problem.code(),
-                  "there is no directory '" + word + "', and " + problem.message(),
-                  problem.hint()));
+              problem.code(),
+              "there is no directory '" + word + "', and " + problem.message(),
+              problem.hint());
     }
   }
 
   /// The arguments, with the ids of all nodes in place of `all`, unless a directory has this name.
-  static List<String> each(List<String> words, AdminClient cluster, Console console)
-      throws ClusterException {
+  static List<String> each(List<String> words, AdminClient cluster, Console console) {
     List<String> each = new ArrayList<>();
     for (String word : words) {
       if (!word.equals(NodeSelector.ALL) || isDirectory(word, console)) {

@@ -1,12 +1,12 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.log.LogSource.LogRecord;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.FileDisk;
@@ -18,7 +18,7 @@ import java.util.List;
 /// `log verify`: checks the log, the snapshots, and the term and vote in data directories. Of
 /// running nodes, it reads all committed entries.
 record LogVerify(AdminClient cluster, Report report) {
-  ExitCode verify(List<String> words) throws ClusterException, IOException {
+  ExitCode verify(List<String> words) throws IOException {
     List<String> damaged = new ArrayList<>();
     for (String word : words) {
       if (LogSource.isDirectory(word, report.console()) ? !directory(word) : !live(word)) {
@@ -34,7 +34,7 @@ record LogVerify(AdminClient cluster, Report report) {
                 + " cannot, keep its data and see docs/operate/repair.md");
   }
 
-  private boolean directory(String word) throws ClusterException, IOException {
+  private boolean directory(String word) throws IOException {
     try (FileDisk disk = FileDisk.openForReading(report.console().directory().resolve(word))) {
       boolean inUse = disk.isInUse();
       Verification.Result result = Verification.of(disk, inUse);
@@ -97,7 +97,7 @@ record LogVerify(AdminClient cluster, Report report) {
   /// @param finding the damage; empty if there is none
   private record Reading(long count, String finding) {}
 
-  private boolean live(String word) throws ClusterException, IOException {
+  private boolean live(String word) throws IOException {
     try (LiveLog log = LogSource.live(word, cluster)) {
       Reading reading = log.damage().isEmpty() ? readAll(log, word) : new Reading(0, log.damage());
       printLive(word, log, reading);
@@ -107,7 +107,7 @@ record LogVerify(AdminClient cluster, Report report) {
 
   /// Reads all committed entries of a running node. The node checks each entry when it reads it,
   /// and reports damage from then on.
-  private Reading readAll(LiveLog log, String word) throws ClusterException, IOException {
+  private Reading readAll(LiveLog log, String word) throws IOException {
     long count = 0;
     long term = 0;
     try {

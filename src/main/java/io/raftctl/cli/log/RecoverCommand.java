@@ -9,7 +9,6 @@ import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
@@ -72,7 +71,7 @@ public final class RecoverCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String source = from.getValue();
     String node = as.getValue();
     boolean dry = Options.isSet(dryRun);

@@ -2,20 +2,19 @@ package io.raftctl.cli.node;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeLog;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
 import io.raftctl.node.space.HeapSizing;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
-import io.raftctl.server.StartException;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
@@ -35,15 +34,9 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
   /// @param log takes lines for the operator, on any thread
   /// @throws ClusterException if the node cannot start
   public static ForegroundNode start(
-      NodeSettings settings, @Nullable ExecSettings exec, NodeLog log, Report report)
-      throws ClusterException {
+      NodeSettings settings, @Nullable ExecSettings exec, NodeLog log, Report report) {
     HeapSizing.start();
-    NodeServer server;
-    try {
-      server = NodeServer.start(settings, exec, pages(settings), log);
-    } catch (StartException e) {
-      throw new ClusterException(e.problem());
-    }
+    NodeServer server = NodeServer.start(settings, exec, pages(settings), log);
 
     stopWithProcess(server);
     return new ForegroundNode(settings, report, server);

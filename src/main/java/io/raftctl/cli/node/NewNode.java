@@ -1,9 +1,7 @@
 package io.raftctl.cli.node;
 
-import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.admin.ReservedIds;
 
@@ -12,7 +10,7 @@ public final class NewNode {
   private NewNode() {}
 
   /// The name of a new cluster.
-  public static String cluster(String text) throws ClusterException {
+  public static String cluster(String text) {
     if (!text.matches("[A-Za-z0-9._-]{1,64}")) {
       throw ClusterException.usage(
           "'" + text + "' is not a cluster id", "use 1 to 64 letters, digits, '.', '_' or '-'");
@@ -21,10 +19,10 @@ public final class NewNode {
   }
 
   /// The id of a new node.
-  public static NodeId id(String text) throws ClusterException {
+  public static NodeId id(String text) {
     NodeId id = Options.read(() -> new NodeId(text));
     if (ReservedIds.contain(id)) {
-      throw new ClusterException(Problem.of(ErrorCode.USAGE, ReservedIds.refusal(id)));
+      throw new ClusterException(ReservedIds.refusal(id));
     }
     return id;
   }

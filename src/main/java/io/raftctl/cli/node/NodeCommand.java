@@ -6,7 +6,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
@@ -48,7 +47,7 @@ public final class NodeCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException {
+  public ExitCode run(Report report) {
     Console console = report.console();
     String id = options.id(console.env());
     NodeLog log = options.log(console);

@@ -1,12 +1,12 @@
 package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.TlsIdentity;
@@ -145,15 +145,15 @@ final class NodeOptions {
   }
 
   /// Whether to omit the warning that other hosts can reach the node without TLS.
-  boolean insecure(Map<String, String> env) throws ClusterException {
+  boolean insecure(Map<String, String> env) {
     return Options.isSet(insecure) || value("RAFTCTL_INSECURE", env, "no", NodeOptions::parseYes);
   }
 
-  String id(Map<String, String> env) throws ClusterException {
+  String id(Map<String, String> env) {
     return value(id, env, "1", Function.identity());
   }
 
-  ConsoleLog log(Console console) throws ClusterException {
+  ConsoleLog log(Console console) {
     Map<String, String> env = console.env();
     return new ConsoleLog(
         console,
@@ -166,8 +166,7 @@ final class NodeOptions {
   ///
   /// @param log receives a line when changed certificates have been loaded, or cannot be
   /// @throws ClusterException if a setting is missing or a file is unusable
-  @Nullable NodeTls tls(Map<String, String> env, Path directory, Consumer<String> log)
-      throws ClusterException {
+  @Nullable NodeTls tls(Map<String, String> env, Path directory, Consumer<String> log) {
     TlsIdentity identity = tls.identity(env, directory, log);
     if (identity == null) {
       for (OptionSpec option : List.of(tlsMode, tlsMinVersion)) {
@@ -196,8 +195,7 @@ final class NodeOptions {
 
   /// @param tls the use of TLS, or null
   /// @throws ClusterException if a value is wrong; the message names its source
-  NodeSettings settings(Map<String, String> env, Path directory, @Nullable NodeTls tls)
-      throws ClusterException {
+  NodeSettings settings(Map<String, String> env, Path directory, @Nullable NodeTls tls) {
     requireNodes(peers, env);
     requireNodes(join, env);
     NodeId node = value(id, env, "1", NodeId::new);
@@ -239,8 +237,7 @@ final class NodeOptions {
 
   /// Refuses a --peers or --join without a node, because the node would then start a new cluster of
   /// its own. A blank variable counts as not set, since files with settings have such lines.
-  private static void requireNodes(OptionSpec option, Map<String, String> env)
-      throws ClusterException {
+  private static void requireNodes(OptionSpec option, Map<String, String> env) {
     boolean isOption = option.getValue() != null;
     String list = text(option, env);
     if (Endpoints.elements(list).isEmpty() && (isOption || !list.isBlank())) {
@@ -253,7 +250,7 @@ final class NodeOptions {
   /// The program that is the state machine, or null for the built-in store.
   ///
   /// @throws ClusterException if a value is wrong; the message names its source
-  @Nullable ExecSettings exec(Map<String, String> env) throws ClusterException {
+  @Nullable ExecSettings exec(Map<String, String> env) {
     String command = value(exec, env, "", Function.identity());
     Protocol protocol = value(execProtocol, env, "lines", Protocol::parse);
     if (command.isBlank()) {
@@ -277,8 +274,7 @@ final class NodeOptions {
   }
 
   private static <T> T value(
-      OptionSpec option, Map<String, String> env, String standard, Function<String, T> parse)
-      throws ClusterException {
+      OptionSpec option, Map<String, String> env, String standard, Function<String, T> parse) {
     String given = option.getValue();
     return given == null
         ? value(Options.variable(option), env, standard, parse)
@@ -287,8 +283,7 @@ final class NodeOptions {
 
   /// @param variable an environment variable; an empty one counts as not set
   private static <T> T value(
-      String variable, Map<String, String> env, String standard, Function<String, T> parse)
-      throws ClusterException {
+      String variable, Map<String, String> env, String standard, Function<String, T> parse) {
     String text = env.getOrDefault(variable, "");
     return Options.parse(variable, text.isEmpty() ? standard : text, parse);
   }

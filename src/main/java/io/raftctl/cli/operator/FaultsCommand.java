@@ -3,6 +3,7 @@ package io.raftctl.cli.operator;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.ClientOptions;
@@ -13,7 +14,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
 import io.raftctl.lab.script.Times;
 import java.io.IOException;
@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
@@ -74,7 +75,7 @@ public final class FaultsCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     List<String> words = words();
     String sender = from.getValue();
     String receiver = to.getValue();
@@ -121,11 +122,6 @@ public final class FaultsCommand extends Subcommand {
     return words;
   }
 
-  /// A request to one node.
-  private interface Request {
-    BlockedLinks send() throws ClusterException;
-  }
-
   /// The changes of one command. A failure does not stop the later changes. All failures are
   /// reported at the end, as one error.
   private final class Changes {
@@ -139,9 +135,9 @@ public final class FaultsCommand extends Subcommand {
       this.report = report;
     }
 
-    void make(String name, Request request) {
+    void make(String name, Supplier<BlockedLinks> request) {
       try {
-        BlockedLinks faults = request.send();
+        BlockedLinks faults = request.get();
         done.add(json(name, faults));
         if (!report.json()) {
           report.line(

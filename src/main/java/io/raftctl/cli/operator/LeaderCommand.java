@@ -7,7 +7,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
 import java.io.IOException;
 import java.util.List;
@@ -40,7 +39,7 @@ public final class LeaderCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     AdminClient cluster = client.admin(report.console());
     String word = target.getValue();
     if (word == null || word.equals("follower")) {
@@ -52,8 +51,7 @@ public final class LeaderCommand extends Subcommand {
         : report.misused("only one node can lead, and '" + word + "' names several", "name one");
   }
 
-  private static ExitCode transfer(AdminClient cluster, @Nullable String target, Report report)
-      throws ClusterException {
+  private static ExitCode transfer(AdminClient cluster, @Nullable String target, Report report) {
     ClusterStatus status = cluster.transfer(target);
     String leader = String.valueOf(status.leader());
     report.print(

@@ -1,18 +1,18 @@
 package io.raftctl.cli.operator;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
+import io.raftctl.api.Table;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class MemberCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String wanted = action.getValue();
     List<String> words = Options.all(nodes);
     if (wanted.equals("ls") != words.isEmpty()) {
@@ -74,8 +74,7 @@ public final class MemberCommand extends Subcommand {
     };
   }
 
-  private static ExitCode add(AdminClient cluster, List<String> words, Report report)
-      throws ClusterException {
+  private static ExitCode add(AdminClient cluster, List<String> words, Report report) {
     for (String word : words) {
       if (word.indexOf('=') < 0) {
         return misused("'member add' needs ID=HOST:PORT, not '" + word + "'", report);
@@ -97,8 +96,7 @@ public final class MemberCommand extends Subcommand {
   /// learner. Once the new node has caught up, the second change lets it vote in the place of the
   /// old node, so that the number of voters stays the same. If the new node has the address of the
   /// old node, the old node no longer runs, and the first change already removes it.
-  private static ExitCode replace(AdminClient cluster, List<String> words, Report report)
-      throws ClusterException {
+  private static ExitCode replace(AdminClient cluster, List<String> words, Report report) {
     String newcomer = words.getLast();
     int equals = newcomer.indexOf('=');
     if (words.size() != 2 || equals < 0) {
@@ -124,8 +122,7 @@ public final class MemberCommand extends Subcommand {
 
   /// Refuses new addresses for members that run elsewhere. A running node enters its own address in
   /// the log again, so the change would not last.
-  private static void requireNoMove(AdminClient cluster, List<String> words)
-      throws ClusterException {
+  private static void requireNoMove(AdminClient cluster, List<String> words) {
     ClusterStatus status = cluster.status();
     List<Address> known =
         status.nodes().stream()
@@ -170,14 +167,13 @@ public final class MemberCommand extends Subcommand {
   }
 
   /// Refuses `ID=ADDRESS` with a wrong address before any member is changed.
-  private static Address requireAddress(String word) throws ClusterException {
+  private static Address requireAddress(String word) {
     return Options.read(() -> Address.parseNew(word.substring(word.indexOf('=') + 1)));
   }
 
   /// Learners can vote once they have caught up. A learner that does not catch up is usually not
   /// running. The error then says how to start it.
-  private static ExitCode promote(AdminClient cluster, Members.Change change, Report report)
-      throws ClusterException {
+  private static ExitCode promote(AdminClient cluster, Members.Change change, Report report) {
     ClusterStatus status = cluster.status();
     try {
       return print(cluster.changeMembers(change), report);

@@ -1,17 +1,17 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.NodeReport;
+import io.raftctl.api.Table;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -63,12 +63,12 @@ public final class StatusCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     AdminClient cluster = client.admin(report.console());
     return Options.isSet(watch) ? watch(cluster, report) : once(cluster, report);
   }
 
-  private static ExitCode once(AdminClient cluster, Report report) throws ClusterException {
+  private static ExitCode once(AdminClient cluster, Report report) {
     ClusterStatus status = cluster.status();
     show(status, report);
     return status.leader() == null ? ExitCode.NEGATIVE : ExitCode.DONE;

@@ -1,6 +1,8 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Table;
 import io.raftctl.api.TokenList;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Durations;
@@ -9,9 +11,7 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class TokenCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String wanted = action.getValue();
     List<String> words = Options.all(ids);
     if (wanted.equals("revoke") == words.isEmpty()) {
@@ -80,7 +80,7 @@ public final class TokenCommand extends Subcommand {
     };
   }
 
-  private ExitCode create(Report report) throws ClusterException, IOException {
+  private ExitCode create(Report report) throws IOException {
     if (roles.getValue() == null) {
       return report.misused("--role is missing", "use read, write, operate, break or metrics");
     }
@@ -132,7 +132,7 @@ public final class TokenCommand extends Subcommand {
     }
   }
 
-  private ExitCode revoke(List<String> words, Report report) throws ClusterException, IOException {
+  private ExitCode revoke(List<String> words, Report report) throws IOException {
     AdminClient cluster = client.admin(report.console());
     TokenList now = cluster.tokens();
     for (String word : words) {

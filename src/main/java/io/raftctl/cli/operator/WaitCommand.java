@@ -1,6 +1,7 @@
 package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.Deadline;
@@ -13,7 +14,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ public final class WaitCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     String wanted = condition.getValue();
     Check check =
         switch (wanted) {
@@ -81,7 +81,7 @@ public final class WaitCommand extends Subcommand {
           return ExitCode.DONE;
         }
       } catch (ClusterException e) {
-        boolean passes = e.problem().code() == ErrorCode.UNAVAILABLE; // The nodes may be starting.
+        boolean passes = e.is(ErrorCode.UNAVAILABLE); // The nodes may be starting.
         if (!passes || (!answered && isOver(deadline))) {
           throw e;
         }
@@ -107,7 +107,7 @@ public final class WaitCommand extends Subcommand {
     @Nullable JsonObject of(ClusterStatus status);
   }
 
-  private static long index(String wanted) throws ClusterException {
+  private static long index(String wanted) {
     var index = INDEX.matcher(wanted);
     if (!index.matches()) {
       throw ClusterException.usage(

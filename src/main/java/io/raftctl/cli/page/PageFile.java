@@ -2,11 +2,11 @@ package io.raftctl.cli.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.api.PrivateFiles;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.node.events.Event;
@@ -59,7 +59,7 @@ public final class PageFile {
   /// The directory of an option `--pages`, which is made if it is missing.
   ///
   /// @param name the directory as the user wrote it
-  public static Path folder(Path directory, String name) throws ClusterException, IOException {
+  public static Path folder(Path directory, String name) throws IOException {
     if (name.isEmpty()) {
       throw ClusterException.usage(
           "--pages needs a directory", "name one, or '.' for the current directory");

@@ -3,6 +3,9 @@ package io.raftctl.cli.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
+import io.raftctl.api.Table;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
@@ -11,10 +14,7 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.LessonReader;
@@ -83,7 +83,7 @@ public final class ScenarioCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String wanted = action.getValue();
     String name = script.getValue();
     if (!wanted.equals("run")) {
@@ -112,7 +112,7 @@ public final class ScenarioCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private static ExitCode list(Report report) throws ClusterException, IOException {
+  private static ExitCode list(Report report) throws IOException {
     for (Story story : BuiltInScenarios.all()) {
       report.print(
           "%-24s%s%s"
@@ -133,7 +133,7 @@ public final class ScenarioCommand extends Subcommand {
   }
 
   /// The text of standard input, of a file, or of the built-in script of that name.
-  private static String find(String name, Console console) throws ClusterException, IOException {
+  private static String find(String name, Console console) throws IOException {
     if (name.equals("-")) {
       try {
         return TextInput.read(console.in());
@@ -154,8 +154,7 @@ public final class ScenarioCommand extends Subcommand {
     return text;
   }
 
-  private ExitCode play(String name, String text, Report report)
-      throws ClusterException, IOException {
+  private ExitCode play(String name, String text, Report report) throws IOException {
     Lesson lesson = LessonReader.read(source(name), text);
     if (Options.isSet(processes)) {
       for (OptionSpec simulated : List.of(without, story, trace, page, open)) {
@@ -186,7 +185,7 @@ public final class ScenarioCommand extends Subcommand {
   }
 
   private ExitCode playAndOpen(Lesson lesson, @Nullable PageFile named, Report report)
-      throws ClusterException, IOException {
+      throws IOException {
     PageOpener opener = new PageOpener(report.console().env());
     String file = "run-" + Path.of(lesson.source()).getFileName() + ".html";
     Path directory = report.console().directory();

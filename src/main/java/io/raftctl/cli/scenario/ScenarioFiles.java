@@ -1,9 +1,9 @@
 package io.raftctl.cli.scenario;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
@@ -14,8 +14,7 @@ public final class ScenarioFiles {
   private ScenarioFiles() {}
 
   /// The text of a file; null if there is no such file.
-  public static @Nullable String read(String name, Console console)
-      throws ClusterException, IOException {
+  public static @Nullable String read(String name, Console console) throws IOException {
     try {
       return TextInput.read(console.directory().resolve(name));
     } catch (CharacterCodingException e) {

@@ -4,7 +4,6 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.scenario.BuiltInScenarios;
 import io.raftctl.lab.scenario.BuiltInScenarios.Story;
 import io.raftctl.lab.simulation.observers.RunObservers;
@@ -20,7 +19,7 @@ final class StoryPages {
   /// Prints a line for each page that is written.
   ///
   /// @param name the directory as the user wrote it; made if it is missing
-  static ExitCode write(String name, Report report) throws ClusterException, IOException {
+  static ExitCode write(String name, Report report) throws IOException {
     Path directory = PageFile.folder(report.console().directory(), name);
     for (Story story : BuiltInScenarios.all()) {
       PageFile page = PageFile.at(directory.resolve(story.name() + ".html"));

@@ -5,7 +5,6 @@ import io.raftctl.cli.scenario.StoryOptions;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.learn.LessonReader;
 import io.raftctl.lab.simulation.RuleSearch;
 import io.raftctl.lab.simulation.fault.Rule;
@@ -26,7 +25,7 @@ final class RuleStory {
 
   /// @param nodes the size of the clusters; 0 if the rule determines it
   static ExitCode find(Report report, Rule rule, int nodes, Seeds seeds, StoryOptions options)
-      throws ClusterException, IOException, InterruptedException {
+      throws IOException, InterruptedException {
     RuleSearch search = new RuleSearch(rule, nodes);
     long start = System.nanoTime();
     long tried = 0;
@@ -51,8 +50,7 @@ final class RuleStory {
   }
 
   private static ExitCode tell(
-      Report report, Rule rule, RuleSearch.Found found, StoryOptions options)
-      throws ClusterException, IOException {
+      Report report, Rule rule, RuleSearch.Found found, StoryOptions options) throws IOException {
     Path directory = report.console().directory();
     String file = ShrunkScenario.freeName(directory, rule.word() + "-seed-" + found.seed());
     ShrunkScenario scenario = new ShrunkScenario(file, found.whole(), found.shrunk());

@@ -1,5 +1,6 @@
 package io.raftctl.cli.simulate;
 
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -7,8 +8,6 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryOptions;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.simulation.Simulation;
 import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.coverage.Coverage;
@@ -127,7 +126,7 @@ public final class SimulateCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     Long one = seed.getValue();
     Long many = seeds.getValue();
     Duration limit = time.getValue();

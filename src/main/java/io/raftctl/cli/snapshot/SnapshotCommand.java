@@ -5,7 +5,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
@@ -55,7 +54,7 @@ public final class SnapshotCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String chosen = action.getValue();
     if (!chosen.equals("restore")) {
       Options.refuse(action, "use it with 'snapshot restore'", data, id, cluster);
@@ -82,8 +81,7 @@ public final class SnapshotCommand extends Subcommand {
     };
   }
 
-  private ExitCode restore(SnapshotFiles files, String name, Report report)
-      throws ClusterException, IOException {
+  private ExitCode restore(SnapshotFiles files, String name, Report report) throws IOException {
     String directory = data.getValue();
     String node = id.getValue();
     String called = cluster.getValue();

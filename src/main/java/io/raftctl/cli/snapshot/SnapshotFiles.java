@@ -2,12 +2,11 @@ package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Table;
 import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.Table;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.NodeIncarnation;
@@ -96,7 +95,7 @@ public record SnapshotFiles(Report report) {
 
   ExitCode restore(
       String name, String directory, String node, String called, RestoreOptions changes)
-      throws ClusterException, IOException {
+      throws IOException {
     Path target = report.console().directory().resolve(directory);
     String cluster = NewNode.cluster(called);
     NodeId id = NewNode.id(node);

@@ -7,7 +7,6 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.InterruptibleRead;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.storage.snapshot.SnapshotReader;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isForEtcd whether the snapshot is saved in the format of etcd
 record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
-  ExitCode save(String name) throws ClusterException, IOException {
+  ExitCode save(String name) throws IOException {
     Path file = report.console().directory().resolve(name);
     if (!name.equals("-") && Files.exists(file) && !Files.isRegularFile(file)) {
       return report.failed( // A rename would replace a device or a pipe with a file.
@@ -144,8 +143,6 @@ record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
 
   /// The output cannot be written.
   private static final class RefusedException extends IOException {
-    private static final long serialVersionUID = 1;
-
     RefusedException(IOException cause) {
       super(cause.getMessage(), cause);
     }

@@ -1,8 +1,8 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.AtExit;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.client.store.Candidate;
-import io.raftctl.lab.cluster.process.AtExit;
 
 /// A candidate of this process, and the command that relies on its key. [#close] deletes the key.
 /// If a signal ends the process, the key is deleted too, but only after the command was ended.

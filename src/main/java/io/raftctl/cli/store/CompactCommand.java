@@ -5,7 +5,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.request.Request;
 import java.io.IOException;
@@ -32,7 +31,7 @@ public final class CompactCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     long oldest = Options.read(() -> StoreOptions.parseNumber(revision.getValue()));
     StoreClient store = new StoreClient(client.client(report.console()));
     return KeyText.written(store.write(new Request.Compact(oldest)), "OK", Map.of(), report);

@@ -7,7 +7,6 @@ import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.CommandText;
 import io.raftctl.store.request.Bytes;
@@ -41,7 +40,7 @@ public final class DelCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String name = key.getValue();
     ClusterClient cluster = client.client(report.console());
     if (!Options.isSet(prefix)) {

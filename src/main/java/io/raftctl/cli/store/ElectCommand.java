@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
@@ -9,7 +10,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
@@ -79,7 +79,7 @@ public final class ElectCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> words = command.words();
     if (words.isEmpty() && !Options.isSet(observe)) {
       return report.misused("elect needs a command or --observe", "put a command after --");
@@ -105,9 +105,7 @@ public final class ElectCommand extends Subcommand {
         candidacy.candidate().awaitVictory(null);
         code = lead(words, candidacy, report);
       } catch (ClusterException e) {
-        boolean isTemporary =
-            e.problem().code() == ErrorCode.UNAVAILABLE
-                || e.problem().code() == ErrorCode.INDETERMINATE;
+        boolean isTemporary = e.is(ErrorCode.UNAVAILABLE) || e.is(ErrorCode.INDETERMINATE);
         // Before the first candidacy, the addresses may be wrong. Later they are known to be right,
         // and the cluster may answer again.
         if (last == null || !isTemporary) {
@@ -126,7 +124,7 @@ public final class ElectCommand extends Subcommand {
   ///
   /// @return its exit code; empty if the host takes part in the next election
   private OptionalInt lead(List<String> words, Candidacy candidacy, Report report)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     OnLost action = OnLost.of(onLost);
     String warning = "this host no longer leads '" + name.getValue() + "'";
     GuardedCommand.End end = new GuardedCommand(candidacy, action).run(words, warning, report);
@@ -134,7 +132,7 @@ public final class ElectCommand extends Subcommand {
   }
 
   /// Makes this host a candidate.
-  private Candidate candidate(StoreClient store) throws ClusterException {
+  private Candidate candidate(StoreClient store) {
     String text = value.getValue();
     Bytes seen = Bytes.of(text == null ? String.valueOf(ProcessHandle.current().pid()) : text);
     Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
@@ -142,7 +140,7 @@ public final class ElectCommand extends Subcommand {
   }
 
   private ExitCode observe(List<String> words, StoreClient store, Report report)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     String election = name.getValue();
     KeyRange all = LockClaim.all(election);
     KeyValue last = null;
@@ -159,18 +157,18 @@ public final class ElectCommand extends Subcommand {
   }
 
   /// Waits until a key may have changed, or until the output is closed.
-  private static void awaitChange(WatchFeed feed, Report report) throws ClusterException {
+  private static void awaitChange(WatchFeed feed, Report report) {
     try (feed) {
       boolean changed = false;
       while (!changed && !report.console().isClosed()) { // This also flushes the output.
         changed = !feed.take().events().isEmpty();
       }
     } catch (ClusterException e) {
-      if (e.problem().code() == ErrorCode.UNAVAILABLE) {
+      if (e.is(ErrorCode.UNAVAILABLE)) {
         throw ClusterException.unavailable(
             e.problem().message(), "try again; a longer --timeout outlasts longer outages");
       }
-      if (e.problem().code() != ErrorCode.NEGATIVE) { // Compacted changes do not matter here.
+      if (!e.is(ErrorCode.NEGATIVE)) { // Compacted changes do not matter here.
         throw e;
       }
     }
@@ -180,7 +178,7 @@ public final class ElectCommand extends Subcommand {
   ///
   /// @param leader null if nobody is elected
   private static void tell(@Nullable KeyValue leader, List<String> words, Report report)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     if (leader == null) {
       return;
     }

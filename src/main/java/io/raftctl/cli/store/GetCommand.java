@@ -10,7 +10,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.routes.KeyJson;
@@ -58,7 +57,7 @@ public final class GetCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     ClusterClient cluster = client.client(report.console());
     StoreClient store = new StoreClient(cluster);
     String name = key.getValue();
@@ -89,8 +88,7 @@ public final class GetCommand extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private ExitCode printRange(Bytes start, StoreClient store, Report report)
-      throws ClusterException {
+  private ExitCode printRange(Bytes start, StoreClient store, Report report) {
     boolean many = Options.isSet(prefix);
     boolean withoutValues = Options.isSet(keysOnly);
     Request.Range range =

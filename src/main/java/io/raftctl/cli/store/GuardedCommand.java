@@ -1,8 +1,8 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.lab.repl.PassedSignals;
@@ -43,8 +43,7 @@ final class GuardedCommand {
   /// Runs the command until it ends.
   ///
   /// @param warning the text that reports a loss
-  End run(List<String> words, String warning, Report report)
-      throws ClusterException, InterruptedException {
+  End run(List<String> words, String warning, Report report) throws InterruptedException {
     Map<String, String> variables =
         Map.of(
             "RAFTCTL_FENCE", String.valueOf(candidate.fence()),

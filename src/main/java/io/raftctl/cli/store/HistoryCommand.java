@@ -4,7 +4,6 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
 import io.raftctl.client.store.WatchFeed.Changes;
@@ -36,7 +35,7 @@ public final class HistoryCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     StoreClient store = new StoreClient(client.client(report.console()));
     KeyRange keys = KeyRange.key(Bytes.of(key.getValue()));
     long last = store.revision();

@@ -10,7 +10,6 @@ import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ReadReply;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.CommandText;
@@ -43,7 +42,7 @@ public final class KeysCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     String start = prefix.getValue();
     String command = CommandText.join(start == null ? List.of("keys") : List.of("keys", start));
     ClusterClient cluster = client.client(report.console());
@@ -77,7 +76,7 @@ public final class KeysCommand extends Subcommand {
   /// Only the range from the first to the last of those keys is read again, because the list may be
   /// long. The text before U+FFFD is exact, and the next byte is no ASCII character. That gives the
   /// range.
-  private @Nullable List<Bytes> exact(String reply, ClusterClient cluster) throws ClusterException {
+  private @Nullable List<Bytes> exact(String reply, ClusterClient cluster) {
     List<Bytes> texts = new ArrayList<>();
     TreeSet<Bytes> starts = new TreeSet<>();
     for (String line : reply.lines().toList()) {

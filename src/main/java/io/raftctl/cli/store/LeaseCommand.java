@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
@@ -8,7 +9,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.Leases.TimedLease;
 import io.raftctl.client.store.StoreClient;
@@ -58,7 +58,7 @@ public final class LeaseCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> given = Options.all(words);
     String wanted = action.getValue();
     if (!wanted.equals("ls") && given.size() != 1) {
@@ -85,15 +85,13 @@ public final class LeaseCommand extends Subcommand {
     };
   }
 
-  private static ExitCode grant(Duration time, StoreClient store, Report report)
-      throws ClusterException {
+  private static ExitCode grant(Duration time, StoreClient store, Report report) {
     Request.LeaseGrant request = Leases.request(time);
     String id = KeyJson.lease(request.id());
     return KeyText.written(store.write(request), id, Map.of("lease", id), report);
   }
 
-  private static ExitCode revoke(long id, StoreClient store, Report report)
-      throws ClusterException {
+  private static ExitCode revoke(long id, StoreClient store, Report report) {
     return KeyText.written(
         store.write(new Request.LeaseRevoke(id)), "OK", Map.of("lease", KeyJson.lease(id)), report);
   }
@@ -101,8 +99,7 @@ public final class LeaseCommand extends Subcommand {
   /// Renews the lease every third of its time, until this thread is interrupted. If the cluster
   /// does not answer the first request, the command fails. Later requests are repeated as long as
   /// the lease may exist.
-  private ExitCode renew(long id, Leases leases, Report report)
-      throws ClusterException, InterruptedException {
+  private ExitCode renew(long id, Leases leases, Report report) throws InterruptedException {
     long end = System.nanoTime();
     while (true) {
       long asked = System.nanoTime();
@@ -110,7 +107,7 @@ public final class LeaseCommand extends Subcommand {
       try {
         seconds = leases.renew(id);
       } catch (ClusterException e) {
-        if (e.problem().code() == ErrorCode.UNAVAILABLE
+        if (e.is(ErrorCode.UNAVAILABLE)
             && end - System.nanoTime() > 0
             && !Thread.currentThread().isInterrupted()) {
           continue;
@@ -139,15 +136,14 @@ public final class LeaseCommand extends Subcommand {
         "it may have ended; 'raftctl lease ls' lists all");
   }
 
-  private static ExitCode list(Leases leases, Report report) throws ClusterException {
+  private static ExitCode list(Leases leases, Report report) {
     for (long id : leases.all()) {
       report.print(KeyJson.lease(id), JsonData.of("lease", KeyJson.lease(id)));
     }
     return ExitCode.DONE;
   }
 
-  private static ExitCode describe(List<Long> ids, Leases leases, Report report)
-      throws ClusterException {
+  private static ExitCode describe(List<Long> ids, Leases leases, Report report) {
     ExitCode code = ExitCode.DONE;
     for (long id : ids) {
       TimedLease lease = leases.find(id);

@@ -6,7 +6,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.store.request.Bytes;
@@ -60,7 +59,7 @@ public final class LockCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> words = command.words();
     if (words.isEmpty()) {
       return report.misused("lock needs a command", "put it after --");

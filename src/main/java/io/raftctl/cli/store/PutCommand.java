@@ -1,6 +1,8 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;
@@ -9,8 +11,6 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.StoreClient.Written;
@@ -68,7 +68,7 @@ public final class PutCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     requireAtMostOne("a value", "give either V or --file", value.getValue(), file.getValue());
     if (value.getValue() == null && file.getValue() == null) {
       return report.misused("put: missing required parameter: 'V'", "see 'raftctl put --help'");
@@ -88,15 +88,14 @@ public final class PutCommand extends Subcommand {
 
   /// Refuses two options that set the same thing.
   private static void requireAtMostOne(
-      String what, String hint, @Nullable Object one, @Nullable Object other)
-      throws ClusterException {
+      String what, String hint, @Nullable Object one, @Nullable Object other) {
     if (one != null && other != null) {
       throw ClusterException.usage("put: " + what + " is given twice", hint);
     }
   }
 
   /// Reads the file, but at most one byte more than a command may have: enough to refuse it.
-  private Bytes read(Console console) throws ClusterException {
+  private Bytes read(Console console) {
     String name = file.getValue();
     try (InputStream in = Files.newInputStream(console.directory().resolve(name))) {
       return Bytes.wrap(in.readNBytes(CommandSize.BYTES_MAX + 1));
@@ -106,8 +105,7 @@ public final class PutCommand extends Subcommand {
     }
   }
 
-  private ExitCode put(Bytes name, Bytes content, StoreClient store, Report report)
-      throws ClusterException {
+  private ExitCode put(Bytes name, Bytes content, StoreClient store, Report report) {
     Leases leases = new Leases(store);
     Duration time = ttl.getValue();
     long attached = time == null ? StoreOptions.number(lease) : leases.grant(time);

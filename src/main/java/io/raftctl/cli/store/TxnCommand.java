@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -8,7 +9,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.routes.KeyJson;
 import io.raftctl.store.request.Request;
@@ -49,7 +49,7 @@ public final class TxnCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     StoreClient store = new StoreClient(client.client(report.console()));
     String text = input(report);
     Request.Txn txn = Options.read(() -> TxnText.parse(text));
@@ -72,7 +72,7 @@ public final class TxnCommand extends Subcommand {
     return result.succeeded() ? ExitCode.DONE : ExitCode.NEGATIVE;
   }
 
-  private static String input(Report report) throws ClusterException, IOException {
+  private static String input(Report report) throws IOException {
     try {
       return TextInput.read(report.console().in());
     } catch (CharacterCodingException e) {

@@ -1,5 +1,6 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
@@ -8,7 +9,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
 import io.raftctl.server.routes.KeyJson;
@@ -64,7 +64,7 @@ public final class WatchCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException, InterruptedException {
+  public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> words = command.words();
     Bytes name = Bytes.of(key.getValue());
     boolean many = Options.isSet(prefix);
@@ -94,11 +94,11 @@ public final class WatchCommand extends Subcommand {
   }
 
   /// Waits for changes. If the cluster is unavailable, the error says where to continue.
-  private static List<KeyValue> nextChanges(WatchFeed feed) throws ClusterException {
+  private static List<KeyValue> nextChanges(WatchFeed feed) {
     try {
       return feed.take().events();
     } catch (ClusterException e) {
-      throw e.problem().code() != ErrorCode.UNAVAILABLE || feed.nextRevision() == 0
+      throw !e.is(ErrorCode.UNAVAILABLE) || feed.nextRevision() == 0
           ? e
           : ClusterException.unavailable(
               e.problem().message(),

@@ -2,7 +2,7 @@ package io.raftctl.cli.store;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class Watchdog implements AutoCloseable {
   private final Process shell;
 
   /// @param mark the text that the environment of each process of the command contains
-  Watchdog(OnLost onLost, String mark) throws ClusterException {
+  Watchdog(OnLost onLost, String mark) {
     Signal signal = onLost.kills() ? Signal.KILL : onLost.signal();
     List<String> words =
         List.of(

@@ -2,11 +2,11 @@ package io.raftctl.cli.submit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -28,8 +28,7 @@ public final class InputValue {
 
   /// The words that were given. One of them may be `-` for standard input, but not the first one,
   /// which is the key. At a prompt and in scripts, `-` is an ordinary value.
-  public static List<String> words(CommandSpec command, Console console)
-      throws ClusterException, IOException {
+  public static List<String> words(CommandSpec command, Console console) throws IOException {
     List<PositionalParamSpec> parameters = command.positionalParameters();
     List<String> words = new ArrayList<>();
     long inputs = console.hasInput() ? Options.inputs(command) : 0;
@@ -54,7 +53,7 @@ public final class InputValue {
   ///
   /// @throws ClusterException if the stream holds no value. An empty stream may come from a command
   ///   that failed, and must not replace a stored value
-  private static String read(InputStream in) throws ClusterException, IOException {
+  private static String read(InputStream in) throws IOException {
     byte[] bytes = new TextInput(in).readNBytes(BYTES_MAX);
     if (bytes.length == 0) {
       throw ClusterException.usage("standard input is empty", "write '' for an empty value");

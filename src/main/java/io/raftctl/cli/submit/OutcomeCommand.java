@@ -10,7 +10,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.statemachine.Reply;
@@ -49,7 +48,7 @@ public final class OutcomeCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     RequestId id = Options.read(() -> RequestId.parse(request.getValue()));
     long index = Options.valueOr(since, 0L);
     if (index < 0) {

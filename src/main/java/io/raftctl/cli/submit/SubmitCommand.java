@@ -5,7 +5,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.store.CommandText;
@@ -41,7 +40,7 @@ public final class SubmitCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     List<String> arguments = command.getValue();
     if (arguments.equals(List.of("-")) && Options.inputs(command.command()) > 0) {
       if (!report.console().hasInput()) {

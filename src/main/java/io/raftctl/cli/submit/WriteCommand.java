@@ -5,7 +5,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.store.CommandText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +52,7 @@ public final class WriteCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, IOException {
+  public ExitCode run(Report report) throws IOException {
     ClusterClient cluster = client.client(report.console()); // Fails before standard input is read.
     List<String> command = new ArrayList<>(List.of(name));
     command.addAll(InputValue.words(syntax.spec(), report.console()));

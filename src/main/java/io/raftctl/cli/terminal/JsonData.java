@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A JSON object that is built in one expression. Its fields keep their order.
 public final class JsonData extends JsonObject {
-  private static final long serialVersionUID = 1;
-
   private JsonData() {}
 
   public static JsonData of(String name, @Nullable Object value) {

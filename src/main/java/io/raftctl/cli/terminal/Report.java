@@ -2,10 +2,11 @@ package io.raftctl.cli.terminal;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.Table;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the data and the errors of a command, as text or as JSON.

@@ -1,5 +1,7 @@
 package io.raftctl.cli.torture;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
@@ -8,9 +10,7 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.benchmark.ClusterLauncher;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
@@ -119,7 +119,7 @@ public final class TortureCommand extends Subcommand {
   }
 
   @Override
-  public ExitCode run(Report report) throws ClusterException, InterruptedException {
+  public ExitCode run(Report report) throws InterruptedException {
     requireOneCluster();
     TorturePlan plan = Options.read(this::plan);
     Console console = report.console();
@@ -195,7 +195,7 @@ public final class TortureCommand extends Subcommand {
         Options.valueOr(rate, 500));
   }
 
-  private void requireOneCluster() throws ClusterException {
+  private void requireOneCluster() {
     boolean remote = endpoints.getValue() != null;
     if (remote && cluster.getValue() != null) {
       throw ClusterException.usage("--cluster and -e exclude each other", "use one of them");
@@ -218,7 +218,7 @@ public final class TortureCommand extends Subcommand {
   }
 
   /// The options that determine the faults, as on the command line.
-  private String words() throws ClusterException {
+  private String words() {
     StringBuilder words = new StringBuilder(target()).append(Options.isSet(tls) ? " --tls" : "");
     for (OptionSpec option : List.of(nodes, nemesis, workload, rate)) {
       Object value = option.getValue();
@@ -229,15 +229,14 @@ public final class TortureCommand extends Subcommand {
     return words.toString();
   }
 
-  private String target() throws ClusterException {
+  private String target() {
     if (endpoints.getValue() == null) {
       return cluster.getValue() == null ? "" : " --cluster " + cluster.getValue();
     }
     return written(endpoints, " -e ") + written(operators, " --operators ");
   }
 
-  private Target target(TorturePlan plan, Report report)
-      throws ClusterException, InterruptedException {
+  private Target target(TorturePlan plan, Report report) throws InterruptedException {
     Console console = report.console();
     Path parent = console.directory().resolve(Options.valueOr(data, "."));
     String run = Long.toString(System.currentTimeMillis(), 36);
@@ -264,19 +263,17 @@ public final class TortureCommand extends Subcommand {
     return new NewCluster(launcher.start().cluster());
   }
 
-  private static String written(OptionSpec option, String name) throws ClusterException {
+  private static String written(OptionSpec option, String name) {
     Endpoints given = endpoints(option, name.strip());
     return given == null ? "" : name + given;
   }
 
-  private static @Nullable Endpoints endpoints(OptionSpec option, String source)
-      throws ClusterException {
+  private static @Nullable Endpoints endpoints(OptionSpec option, String source) {
     List<String> given = option.getValue();
     return given == null ? null : Options.read(() -> Endpoints.parse(given, source));
   }
 
-  private static Target detached(String name, String run, ClusterRegistry registry)
-      throws ClusterException {
+  private static Target detached(String name, String run, ClusterRegistry registry) {
     List<ClusterDescription> found = registry.find(name);
     if (found.size() != 1 || found.getFirst().state() != ClusterDescription.State.DETACHED) {
       throw ClusterException.usage(

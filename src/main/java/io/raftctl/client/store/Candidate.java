@@ -1,8 +1,8 @@
 package io.raftctl.client.store;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.logic.LeaseTimer;
 import io.raftctl.client.store.logic.LockClaim;
 import io.raftctl.store.request.Bytes;
@@ -42,17 +42,11 @@ public final class Candidate implements AutoCloseable {
   /// Why the last attempt to read or watch the older keys has failed; null if it has not.
   private volatile @Nullable ClusterException unread;
 
-  /// A step of a thread.
-  private interface Task {
-    void run() throws ClusterException;
-  }
-
   /// Creates the key.
   ///
   /// @param value the value of the key, for observers
   /// @param ttl the time after which the key is deleted if this process is gone
-  public Candidate(String name, Bytes value, Duration ttl, StoreClient store)
-      throws ClusterException {
+  public Candidate(String name, Bytes value, Duration ttl, StoreClient store) {
     this.store = store;
     this.leases = new Leases(store);
     this.timer = new LeaseTimer(ttl, System.nanoTime());
@@ -64,7 +58,7 @@ public final class Candidate implements AutoCloseable {
       this.claim = new LockClaim(name, lease, store.write(put).result().revision(), timer);
     } catch (ClusterException e) {
       renewer.interrupt(); // If the key exists, it is deleted with its lease.
-      throw e.problem().code() == ErrorCode.INDETERMINATE
+      throw e.is(ErrorCode.INDETERMINATE)
           ? ClusterException.unavailable(
               "no node has answered in time, so nothing was run",
               "check the nodes with 'raftctl status'")
@@ -73,7 +67,7 @@ public final class Candidate implements AutoCloseable {
   }
 
   /// Runs a task after each pause, until the claim is lost or the new thread is interrupted.
-  private Thread repeat(Supplier<Duration> pause, Task task) {
+  private Thread repeat(Supplier<Duration> pause, Runnable task) {
     Runnable loop =
         () -> {
           try {
@@ -134,8 +128,7 @@ public final class Candidate implements AutoCloseable {
   /// @param atMost the time limit for older keys to be deleted, which starts after the first
   ///   attempt to read them; null for no limit
   /// @return whether it has won in time
-  public boolean awaitVictory(@Nullable Duration atMost)
-      throws ClusterException, InterruptedException {
+  public boolean awaitVictory(@Nullable Duration atMost) throws InterruptedException {
     FutureTask<Long> won =
         new FutureTask<>(this::win) {
           @Override
@@ -155,17 +148,16 @@ public final class Candidate implements AutoCloseable {
       }
       return false;
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof ClusterException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException(e);
+      throw e.getCause() instanceof ClusterException failure
+          ? failure
+          : new IllegalStateException(e);
     } finally {
       waiting.interrupt();
     }
   }
 
   /// Waits without a limit, and returns the revision of the victory.
-  private long win() throws ClusterException {
+  private long win() {
     LockClaim.Standing standing = null;
     while (!(standing instanceof LockClaim.Lost)) {
       try {
@@ -180,10 +172,10 @@ public final class Candidate implements AutoCloseable {
           awaitDeletion(older, now.revision() + 1);
         }
       } catch (ClusterException e) {
-        if (e.problem().code() == ErrorCode.NEGATIVE) {
+        if (e.is(ErrorCode.NEGATIVE)) {
           continue; // The watch has met a compaction or a restore, so the keys are read again.
         }
-        if (e.problem().code() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+        if (!e.is(ErrorCode.UNAVAILABLE) || Thread.currentThread().isInterrupted()) {
           throw e;
         }
         if (isLost()) {
@@ -199,7 +191,7 @@ public final class Candidate implements AutoCloseable {
         "the key was deleted during the wait, or its lease ended", "try again");
   }
 
-  private void awaitDeletion(Bytes older, long from) throws ClusterException {
+  private void awaitDeletion(Bytes older, long from) {
     try (WatchFeed feed = store.watch(KeyRange.key(older), from, false)) {
       boolean deleted = false;
       while (!deleted && !isLost()) {
@@ -222,14 +214,14 @@ public final class Candidate implements AutoCloseable {
   }
 
   /// Returns the revision of the read.
-  private long readKey() throws ClusterException {
+  private long readKey() {
     StoreClient.Pairs now = store.read(Request.Range.of(KeyRange.key(key())), false);
     claim.keyRead(now.pairs());
     return now.revision();
   }
 
   /// Ends with the loss, or by a failure such as a compaction.
-  private void watchKey() throws ClusterException {
+  private void watchKey() {
     try (WatchFeed feed = store.watch(KeyRange.key(key()), readKey() + 1, false)) {
       while (!isLost()) {
         claim.keyChanged(feed.take().events());

@@ -1,9 +1,9 @@
 package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
-import io.raftctl.client.ClusterException;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
@@ -32,13 +32,13 @@ public final class Leases {
   /// was written, and a lease without keys ends by itself.
   ///
   /// @return its id
-  public long grant(Duration time) throws ClusterException {
+  public long grant(Duration time) {
     Request.LeaseGrant lease = request(time);
     try {
       var _ = store.write(lease);
       return lease.id();
     } catch (ClusterException e) {
-      throw e.problem().code() == ErrorCode.INDETERMINATE
+      throw e.is(ErrorCode.INDETERMINATE)
           ? ClusterException.unavailable(
               "nothing was written: no lease was granted in time",
               "check the nodes with 'raftctl status'")
@@ -59,13 +59,13 @@ public final class Leases {
   /// Renews a lease, so that its whole time is left again.
   ///
   /// @return this time in seconds; 0 if the lease has ended
-  public long renew(long lease) throws ClusterException {
+  public long renew(long lease) {
     JsonObject reply = store.read("/v3/lease/keepalive", id(lease));
     return Gateway.number(reply.getObject("result", new JsonObject()), "TTL");
   }
 
   /// The ids of all leases.
-  public List<Long> all() throws ClusterException {
+  public List<Long> all() {
     JsonObject reply = store.read("/v3/lease/leases", new JsonObject());
     return Gateway.objects(reply, "leases").map(lease -> Gateway.number(lease, "ID")).toList();
   }
@@ -74,7 +74,7 @@ public final class Leases {
   public record TimedLease(long left, long ttl, List<Bytes> keys) {}
 
   /// Null if the lease has ended.
-  public @Nullable TimedLease find(long id) throws ClusterException {
+  public @Nullable TimedLease find(long id) {
     JsonObject request = id(id);
     request.put("keys", true);
     JsonObject reply = store.read("/v3/lease/timetolive", request);

@@ -1,13 +1,14 @@
 package io.raftctl.client.store;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.StoreClient.Pairs;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// Reads any number of keys: all at once if they fit into one reply, or else in parts.
 ///
@@ -22,7 +23,7 @@ final class LongRead {
   private static final int PART_KEYS_MAX = 10_000;
 
   private final Request.Range range;
-  private final Parts parts;
+  private final Function<Request.Range, Pairs> parts;
   private final List<KeyValue> pairs = new ArrayList<>();
 
   /// The revision of the first part; 0 before it is read.
@@ -31,19 +32,13 @@ final class LongRead {
   private long partKeysMax = FIRST_PART_KEYS_MAX;
 
   /// @param range its keys are returned in their order
-  /// @param parts reads one part
-  LongRead(Request.Range range, Parts parts) {
+  /// @param parts reads one part, or fails with [ErrorCode#TOO_LARGE] if it needs fewer keys
+  LongRead(Request.Range range, Function<Request.Range, Pairs> parts) {
     this.range = range;
     this.parts = parts;
   }
 
-  /// Reads a part.
-  interface Parts {
-    /// @throws ClusterException with [ErrorCode#TOO_LARGE] if it must have fewer keys
-    Pairs read(Request.Range part) throws ClusterException;
-  }
-
-  Pairs run() throws ClusterException {
+  Pairs run() {
     boolean more = true;
     while (more && (range.limit() == 0 || pairs.size() < range.limit())) {
       Pairs part = nextPart();
@@ -54,14 +49,14 @@ final class LongRead {
     return new Pairs(revision, pairs, more);
   }
 
-  private Pairs nextPart() throws ClusterException {
+  private Pairs nextPart() {
     while (true) {
       long wanted = range.limit() == 0 ? Long.MAX_VALUE : range.limit() - pairs.size();
       long count = Math.min(partKeysMax, wanted);
       try {
-        return parts.read(part(count));
+        return parts.apply(part(count));
       } catch (ClusterException e) {
-        if (e.problem().code() == ErrorCode.TOO_LARGE && count > 1) {
+        if (e.is(ErrorCode.TOO_LARGE) && count > 1) {
           partKeysMax = Math.min(PART_KEYS_MAX, count / 2);
         } else {
           throw explained(e);
@@ -77,7 +72,7 @@ final class LongRead {
           "the keys have changed too often while they were read",
           "try again, or read fewer keys, with --limit");
     }
-    return revision > 0 && e.problem().code() == ErrorCode.UNAVAILABLE
+    return revision > 0 && e.is(ErrorCode.UNAVAILABLE)
         ? ClusterException.unavailable(
             "only the first %d keys were read: %s".formatted(pairs.size(), e.problem().message()),
             "give it more time with --timeout")
@@ -103,6 +98,6 @@ final class LongRead {
 
   /// Whether the revision of the first part can no longer be read.
   private boolean isCompacted(ClusterException e) {
-    return e.problem().code() == ErrorCode.NEGATIVE && revision > 0 && range.revision() == 0;
+    return e.is(ErrorCode.NEGATIVE) && revision > 0 && range.revision() == 0;
   }
 }

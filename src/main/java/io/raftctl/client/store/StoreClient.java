@@ -1,12 +1,11 @@
 package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.Indeterminate;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The store of a cluster, with its revisions.
@@ -49,7 +49,7 @@ public final class StoreClient {
   /// Writes exactly once.
   ///
   /// @throws ClusterException also if the store refuses the request
-  public Written write(Request request) throws ClusterException {
+  public Written write(Request request) {
     ClusterClient series = cluster.series();
     requireStore(series, false);
     Done done =
@@ -68,7 +68,7 @@ public final class StoreClient {
   /// Fails if the cluster has no store with revisions. Without this check before a write, the
   /// program of `--exec` would get the bytes of the request, and an earlier release would log a
   /// command that it does not understand.
-  private void requireStore(ClusterClient client, boolean stale) throws ClusterException {
+  private void requireStore(ClusterClient client, boolean stale) {
     if (hasRevisions) {
       return;
     }
@@ -81,7 +81,7 @@ public final class StoreClient {
   /// Reads keys in their order.
   ///
   /// @param stale whether the first node that answers may use its own keys, however old they are
-  public List<KeyValue> range(Request.Range range, boolean stale) throws ClusterException {
+  public List<KeyValue> range(Request.Range range, boolean stale) {
     return read(range, stale).pairs();
   }
 
@@ -92,14 +92,14 @@ public final class StoreClient {
   public record Pairs(long revision, List<KeyValue> pairs, boolean more) {}
 
   /// Like [#range], but also returns the newest revision.
-  public Pairs read(Request.Range range, boolean stale) throws ClusterException {
+  public Pairs read(Request.Range range, boolean stale) {
     Reads reads = new Reads(cluster.series(), stale);
     return new LongRead(range, part -> Gateway.pairs(reads.read(RANGE, Gateway.json(part, stale))))
         .run();
   }
 
   /// The exact value of a key; null if it does not exist, or if the cluster has no store.
-  public @Nullable Bytes value(Bytes key, boolean stale) throws ClusterException {
+  public @Nullable Bytes value(Bytes key, boolean stale) {
     List<KeyValue> pairs = pairsOfStore(Request.Range.of(KeyRange.key(key)), stale);
     return pairs == null || pairs.isEmpty() ? null : pairs.getFirst().value();
   }
@@ -108,7 +108,7 @@ public final class StoreClient {
   ///
   /// They are read in parts, so that a long list does not delay the node. Each part shows the keys
   /// at its own moment, because an old revision could be compacted before the last part is read.
-  public @Nullable List<Bytes> keys(KeyRange range, boolean stale) throws ClusterException {
+  public @Nullable List<Bytes> keys(KeyRange range, boolean stale) {
     List<Bytes> keys = new ArrayList<>();
     KeyRange rest = range;
     while (true) {
@@ -125,13 +125,12 @@ public final class StoreClient {
   }
 
   /// Null if the cluster has no store.
-  private @Nullable List<KeyValue> pairsOfStore(Request.Range range, boolean stale)
-      throws ClusterException {
+  private @Nullable List<KeyValue> pairsOfStore(Request.Range range, boolean stale) {
     try {
       return Gateway.pairs(new Reads(cluster, stale).send(RANGE, Gateway.json(range, stale)))
           .pairs();
     } catch (ClusterException e) {
-      if (e.problem().code() == ErrorCode.NOT_FOUND) {
+      if (e.is(ErrorCode.NOT_FOUND)) {
         return null;
       }
       throw e;
@@ -143,19 +142,19 @@ public final class StoreClient {
   /// @param from the first revision; 0 to begin with the next change
   /// @param skipsCompacted whether to continue with the oldest revision that is left if the next
   ///   one was compacted; otherwise the feed fails
-  public WatchFeed watch(KeyRange keys, long from, boolean skipsCompacted) throws ClusterException {
+  public WatchFeed watch(KeyRange keys, long from, boolean skipsCompacted) {
     requireStore(cluster, true);
     return new WatchFeed(cluster, keys, from, skipsCompacted);
   }
 
   /// The newest revision, from the reply to a query for a lease. Tokens with a prefix may send this
   /// query, but may not read every key.
-  public long revision() throws ClusterException {
+  public long revision() {
     return Gateway.revision(read("/v3/lease/timetolive", new JsonObject(Map.of("ID", "1"))));
   }
 
   /// Sends a request that may safely arrive twice.
-  JsonObject read(String route, JsonObject request) throws ClusterException {
+  JsonObject read(String route, JsonObject request) {
     return new Reads(cluster, false).read(route, request);
   }
 
@@ -174,39 +173,37 @@ public final class StoreClient {
     }
 
     /// Like [#send], but names the nodes that need an upgrade.
-    JsonObject read(String route, JsonObject request) throws ClusterException {
+    JsonObject read(String route, JsonObject request) {
       try {
         JsonObject reply = send(route, request);
         hasRevisions |= Gateway.revision(reply) > 0;
         return reply;
       } catch (ClusterException e) {
-        throw e.problem().code() == ErrorCode.NOT_FOUND
+        throw e.is(ErrorCode.NOT_FOUND)
             ? new AdminClient(client).upgradeNeeded("has no store with revisions", e)
             : e;
       }
     }
 
     /// @throws ClusterException with [ErrorCode#NOT_FOUND] if the cluster has no store
-    JsonObject send(String route, JsonObject request) throws ClusterException {
-      ClusterClient.Call<JsonObject> call = asked -> send(asked, route, request);
+    JsonObject send(String route, JsonObject request) {
+      Function<NodeClient, JsonObject> call = asked -> send(asked, route, request);
       return stale
           ? client.callAnyNode(deadline, call)
           : client.callLeader(Retries.Kind.READ, deadline, call);
     }
 
-    private static JsonObject send(NodeClient node, String route, JsonObject request)
-        throws ClusterException {
+    private static JsonObject send(NodeClient node, String route, JsonObject request) {
       try {
         // A failure after the first blank of a slow answer has the status 200.
         return node.read(route, request, json -> json.has("code") ? null : json);
       } catch (ClusterException e) {
-        throw e.problem().code() != ErrorCode.NOT_FOUND
+        throw !e.is(ErrorCode.NOT_FOUND)
             ? e
             : new ClusterException(
-                new Problem(
-                    ErrorCode.NOT_FOUND,
-                    node.address() + " has no store with revisions",
-                    "it runs a program (--exec), or an earlier release that needs an upgrade"));
+                ErrorCode.NOT_FOUND,
+                node.address() + " has no store with revisions",
+                "it runs a program (--exec), or an earlier release that needs an upgrade");
       }
     }
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Json;
@@ -12,7 +13,6 @@ import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.EtcdRefusal;
 import io.raftctl.client.InterruptibleRead;
@@ -64,7 +64,7 @@ public final class WatchFeed implements AutoCloseable {
   ///
   /// @throws ClusterException if no node continues the watch in time, if revisions that belong to
   ///   it were compacted, or if this thread is interrupted
-  public Changes take() throws ClusterException {
+  public Changes take() {
     try {
       Optional<Changes> changes = Optional.empty();
       while (changes.isEmpty()) {
@@ -73,7 +73,7 @@ public final class WatchFeed implements AutoCloseable {
       return changes.get();
     } catch (ClusterException e) {
       close();
-      throw e.problem().code() != ErrorCode.UNAVAILABLE
+      throw !e.is(ErrorCode.UNAVAILABLE)
           ? e
           : ClusterException.unavailable(
               "the watch has ended: " + e.problem().message(), "try again");
@@ -86,7 +86,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// Reads until the node reports changes or its progress. Empty if a new connection is due before.
-  private Optional<Changes> read(Address node) throws ClusterException {
+  private Optional<Changes> read(Address node) {
     try {
       while (true) {
         current = current == null ? open(node) : current;
@@ -129,7 +129,7 @@ public final class WatchFeed implements AutoCloseable {
 
   /// Starts a watch. The reply to the progress request comes after all changes that the node has,
   /// once its store has reached the first revision.
-  private BufferedReader open(Address node) throws ClusterException {
+  private BufferedReader open(Address node) {
     JsonObject create = Gateway.json(keys);
     create.put("start_revision", String.valueOf(cursor.next()));
     create.put("progress_notify", true);
@@ -147,7 +147,7 @@ public final class WatchFeed implements AutoCloseable {
   }
 
   /// The next reply; null if the node is silent.
-  private @Nullable JsonObject reply(BufferedReader replies) throws ClusterException {
+  private @Nullable JsonObject reply(BufferedReader replies) {
     String line;
     try {
       line = InterruptibleRead.run(replies::readLine);

@@ -1,7 +1,7 @@
 package io.raftctl.lab.benchmark;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
@@ -30,13 +30,13 @@ public record ClusterLauncher(
     ClusterRegistry registry,
     boolean tls) {
   /// Starts a cluster, and returns once every node serves. The cluster ends with this process.
-  public TemporaryCluster start() throws ClusterException {
+  public TemporaryCluster start() {
     // The process id makes the name unique among running clusters.
     String name = purpose + "-" + ProcessHandle.current().pid();
     ClusterPlan plan =
         new ClusterPlan(
             name,
-            ClusterDirectory.of(parent),
+            new ClusterDirectory(parent),
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             true,
@@ -56,13 +56,13 @@ public record ClusterLauncher(
     }
   }
 
-  private ClusterDirectory directory() throws ClusterException {
+  private ClusterDirectory directory() {
     if (!Files.isDirectory(parent)) {
       throw ClusterException.local(
           "there is no directory " + parent, "choose another one with --data");
     }
     try {
-      return ClusterDirectory.of(Files.createTempDirectory(parent, "raftctl-" + purpose + "-"));
+      return new ClusterDirectory(Files.createTempDirectory(parent, "raftctl-" + purpose + "-"));
     } catch (IOException e) {
       throw ClusterException.local(
           "cannot create a directory in " + parent + ": " + FileErrors.reason(e),

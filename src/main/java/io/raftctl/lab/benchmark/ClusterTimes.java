@@ -1,6 +1,5 @@
 package io.raftctl.lab.benchmark;
 
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.lab.cluster.NodeProcess;
 import java.time.Duration;
@@ -19,7 +18,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
   public record NodeCost(String id, boolean leads, double cpuPercent) {}
 
   /// Measures the time from the start of a new cluster to its first accepted write, `runs` times.
-  public Timings start(int runs) throws ClusterException, InterruptedException {
+  public Timings start(int runs) throws InterruptedException {
     List<Duration> times = new ArrayList<>();
     for (int run = 0; run < runs; run++) {
       long start = System.nanoTime();
@@ -37,7 +36,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
   ///
   /// The client knows the old leader, so the time includes its search for the new one, as for any
   /// user of the cluster.
-  public Timings failover(int runs) throws ClusterException, InterruptedException {
+  public Timings failover(int runs) throws InterruptedException {
     List<Duration> times = new ArrayList<>();
     try (TemporaryCluster own = clusters.start();
         StreamClient client = new StreamClient(own.endpoints(), FAILOVER_REQUEST_TIMEOUT)) {
@@ -57,8 +56,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
   /// Measures the processor time of an unused cluster: heartbeats, ticks, and threads of the JVM.
   ///
   /// @param settle how long the nodes run before the measurement
-  public List<NodeCost> idle(Duration settle, Duration time)
-      throws ClusterException, InterruptedException {
+  public List<NodeCost> idle(Duration settle, Duration time) throws InterruptedException {
     try (TemporaryCluster cluster = clusters.start()) {
       FirstWrite.awaitAccepted(cluster.endpoints());
       String leader = cluster.awaitSettled().id();

@@ -2,7 +2,7 @@ package io.raftctl.lab.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
   ///
   /// @param launcher the script that users call
   public static CommandTimes measure(Path launcher, Endpoints endpoints, int runs)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     FirstWrite.awaitAccepted(endpoints);
     boolean cached = usesCache(launcher);
     List<Duration> get = new ArrayList<>();
@@ -42,7 +42,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
   }
 
   /// Whether short commands find their AOT cache. This process uses another one.
-  private static boolean usesCache(Path launcher) throws ClusterException {
+  private static boolean usesCache(Path launcher) {
     ProcessBuilder version =
         new ProcessBuilder(launcher.toString(), "version", "-o", "json")
             .redirectError(Redirect.DISCARD);
@@ -60,7 +60,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
 
   /// The duration of one command for this cluster.
   static Duration time(Path launcher, Endpoints endpoints, String... arguments)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     List<String> words =
         Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments)).toList();
     ProcessBuilder builder =

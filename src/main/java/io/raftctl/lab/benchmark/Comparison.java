@@ -1,6 +1,6 @@
 package io.raftctl.lab.benchmark;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -13,7 +13,7 @@ public record Comparison(List<LoadResult> own, List<LoadResult> other) {
   /// One run of the load on a cluster.
   @FunctionalInterface
   public interface Run {
-    LoadResult run() throws ClusterException, InterruptedException;
+    LoadResult run() throws InterruptedException;
   }
 
   /// The median of some figures, with the lowest and the highest one.
@@ -30,8 +30,7 @@ public record Comparison(List<LoadResult> own, List<LoadResult> other) {
   }
 
   /// @throws ClusterException if no request of a run succeeds, because a ratio would say nothing
-  public static Comparison of(int pairs, Run own, Run other)
-      throws ClusterException, InterruptedException {
+  public static Comparison of(int pairs, Run own, Run other) throws InterruptedException {
     Comparison all = new Comparison(new ArrayList<>(), new ArrayList<>());
     for (int pair = 0; pair < pairs; pair++) {
       all.own.add(successful(own.run()));
@@ -40,7 +39,7 @@ public record Comparison(List<LoadResult> own, List<LoadResult> other) {
     return all;
   }
 
-  private static LoadResult successful(LoadResult result) throws ClusterException {
+  private static LoadResult successful(LoadResult result) {
     if (result.done() == 0) {
       throw ClusterException.negative(
           "no request of a run succeeded", "check both clusters, or use a longer --time");

@@ -1,9 +1,9 @@
 package io.raftctl.lab.benchmark;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
@@ -26,7 +26,7 @@ final class FirstWrite {
 
   private FirstWrite() {}
 
-  static void awaitAccepted(Endpoints endpoints) throws ClusterException, InterruptedException {
+  static void awaitAccepted(Endpoints endpoints) throws InterruptedException {
     try (StreamClient client = new StreamClient(endpoints, TIMEOUT)) {
       awaitAccepted(client);
     }
@@ -35,7 +35,7 @@ final class FirstWrite {
   /// Repeats a write until it is accepted.
   ///
   /// @throws ClusterException if the cluster refuses the write, or accepts none in time
-  static void awaitAccepted(StreamClient client) throws ClusterException, InterruptedException {
+  static void awaitAccepted(StreamClient client) throws InterruptedException {
     Deadline deadline = Deadline.after(TIMEOUT);
     while (true) {
       Problem problem;

@@ -2,9 +2,9 @@ package io.raftctl.lab.benchmark;
 
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
@@ -44,14 +44,13 @@ public final class LoadRun {
   ///
   /// @param timeout of each request
   /// @throws ClusterException if the cluster does not accept the first write
-  public LoadResult run(Endpoints endpoints, Duration timeout)
-      throws ClusterException, InterruptedException {
+  public LoadResult run(Endpoints endpoints, Duration timeout) throws InterruptedException {
     leader = own == null ? "" : own.awaitSettled().id();
     return load.isEtcd() ? runAsEtcd(endpoints, timeout) : runOnStreams(endpoints, timeout);
   }
 
   private LoadResult runOnStreams(Endpoints endpoints, Duration timeout)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     List<StreamClient> clients = new ArrayList<>();
     try {
       for (int i = 0; i < load.connections(); i++) {
@@ -66,8 +65,7 @@ public final class LoadRun {
   }
 
   /// The first connection goes to the leader, and the others to all nodes in turn.
-  private LoadResult runAsEtcd(Endpoints endpoints, Duration timeout)
-      throws ClusterException, InterruptedException {
+  private LoadResult runAsEtcd(Endpoints endpoints, Duration timeout) throws InterruptedException {
     List<Address> nodes = leaderFirst(endpoints, timeout);
     List<EtcdConnection> all = new ArrayList<>();
     try {
@@ -90,7 +88,7 @@ public final class LoadRun {
 
   /// The nodes that know a leader. The leader comes first, if it is among them.
   private List<Address> leaderFirst(Endpoints endpoints, Duration timeout)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     Deadline deadline = Deadline.after(timeout);
     Problem problem =
         Problem.unavailable("the cluster has no leader", "start a majority of its nodes");
@@ -118,7 +116,7 @@ public final class LoadRun {
     throw new ClusterException(problem);
   }
 
-  private void writeOnce(Connection connection) throws ClusterException, InterruptedException {
+  private void writeOnce(Connection connection) throws InterruptedException {
     switch (FirstWrite.attempt(connection, new Commands(load, 0).put(0))) {
       case Outcome.Done done when done.ok() -> {}
       case Outcome.Done done ->

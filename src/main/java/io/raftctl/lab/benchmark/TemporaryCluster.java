@@ -1,7 +1,7 @@
 package io.raftctl.lab.benchmark;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
@@ -59,7 +59,7 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
   }
 
   /// Waits until all nodes follow one leader and have all its entries.
-  public NodeProcess awaitSettled() throws ClusterException {
+  public NodeProcess awaitSettled() {
     List<String> nodes = cluster.ids();
     Observation view = cluster.await(it -> it.converged(nodes), SETTLED_TIMEOUT);
     return view.leader()
@@ -73,7 +73,7 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
 
   /// Ends the nodes and deletes their data, also after an interrupt.
   @Override
-  public void close() throws ClusterException {
+  public void close() {
     boolean interrupted = Thread.interrupted();
     try {
       cluster.close();

@@ -3,8 +3,8 @@ package io.raftctl.lab.benchmark;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.proto.etcd.Event;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchGrpc;
@@ -36,7 +36,7 @@ final class Watchers implements StreamObserver<WatchResponse> {
   /// Returns once the node has created all watches.
   ///
   /// @param timeout for each of them
-  void create(int count, Duration timeout) throws ClusterException, InterruptedException {
+  void create(int count, Duration timeout) throws InterruptedException {
     StreamObserver<WatchRequest> requests = WatchGrpc.newStub(connection.channel()).watch(this);
     var keys =
         WatchCreateRequest.newBuilder()

@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
@@ -37,7 +37,7 @@ final class ClusterClaim {
 
   /// @param portsFrom the first port to try if the plan names none; negative to prefer the old
   ///   ports
-  ClusterDescription take(int portsFrom) throws ClusterException {
+  ClusterDescription take(int portsFrom) {
     return registry.locked(
         () -> {
           List<ClusterDescription> others = registry.list();
@@ -70,8 +70,7 @@ final class ClusterClaim {
   }
 
   private void refuseIfRunning(
-      List<ClusterDescription> inDirectory, List<ClusterDescription> others)
-      throws ClusterException {
+      List<ClusterDescription> inDirectory, List<ClusterDescription> others) {
     List<ClusterDescription> same = new ArrayList<>(others);
     same.removeIf(other -> !other.name().equals(plan.name()));
     same.addAll(inDirectory);
@@ -94,8 +93,7 @@ final class ClusterClaim {
 
   /// Waits for nodes whose parent was killed a moment ago. They end by themselves, but use their
   /// data until then.
-  private static void awaitEndOfLeftovers(List<ClusterDescription> inDirectory)
-      throws ClusterException {
+  private static void awaitEndOfLeftovers(List<ClusterDescription> inDirectory) {
     for (ClusterDescription cluster : inDirectory) {
       for (NodeDescription node : cluster.nodes()) {
         if (!Polling.untilOrFail(LEFTOVER_TIMEOUT, () -> !node.running())) {
@@ -110,8 +108,7 @@ final class ClusterClaim {
   /// The nodes with their ports. The first attempt uses the old ports if they are free and the plan
   /// names no others. A cluster whose log contains its ports must keep them.
   private List<NodeDescription> places(
-      Optional<ClusterDescription> before, List<ClusterDescription> others, int portsFrom)
-      throws ClusterException {
+      Optional<ClusterDescription> before, List<ClusterDescription> others, int portsFrom) {
     List<NodeDescription> known = before.map(ClusterDescription::nodes).orElse(List.of());
     int count = count(known);
     boolean fixed = before.filter(ClusterDescription::changed).isPresent();
@@ -137,8 +134,7 @@ final class ClusterClaim {
     return nodes(known, choosePorts(count, others, portsFrom));
   }
 
-  private Ports choosePorts(int count, List<ClusterDescription> others, int portsFrom)
-      throws ClusterException {
+  private Ports choosePorts(int count, List<ClusterDescription> others, int portsFrom) {
     if (plan.basePort().isEmpty()) {
       int first =
           plan.searchFrom().isPresent() ? plan.searchFrom().getAsInt() : Ports.defaultBase();
@@ -168,7 +164,7 @@ final class ClusterClaim {
     return Ports.reserved(port, others, plan.directory().path());
   }
 
-  private int count(List<NodeDescription> known) throws ClusterException {
+  private int count(List<NodeDescription> known) {
     int existing = known.size();
     if (existing > 0 && plan.nodes().isPresent() && plan.nodes().getAsInt() != existing) {
       throw ClusterException.usage(

@@ -1,9 +1,8 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
 import io.raftctl.security.ClientCredentials;
@@ -74,7 +73,7 @@ public final class ClusterLinks {
   /// before and afterwards stays cut meanwhile.
   ///
   /// @param groups all nodes, each in one group
-  public void partition(List<List<String>> groups) throws ClusterException {
+  public void partition(List<List<String>> groups) {
     Changes changes = new Changes();
     for (List<String> group : groups) {
       changes.cut(group, outside(group, groups));
@@ -88,7 +87,7 @@ public final class ClusterLinks {
   }
 
   /// Cuts all links between nodes of different groups for this time. Other cuts stay.
-  public void partition(List<List<String>> groups, Duration time) throws ClusterException {
+  public void partition(List<List<String>> groups, Duration time) {
     Changes changes = new Changes(time);
     for (List<String> group : groups) {
       changes.cut(group, outside(group, groups));
@@ -102,8 +101,7 @@ public final class ClusterLinks {
   /// Heals the links from a node to the others of its group.
   ///
   /// @param others the nodes to which the links stay cut
-  private void healAmong(List<String> group, Node node, List<String> others)
-      throws ClusterException {
+  private void healAmong(List<String> group, Node node, List<String> others) {
     boolean blocked = false;
     for (String receiver : group) {
       if (!receiver.equals(node.id)) {
@@ -118,14 +116,8 @@ public final class ClusterLinks {
     }
   }
 
-  /// Cuts the links from each sender to each receiver.
-  public void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException {
-    cut(from, to, bothWays, null);
-  }
-
   /// @param time the length of the cut; null if it lasts until it is healed
-  public void cut(List<String> from, List<String> to, boolean bothWays, @Nullable Duration time)
-      throws ClusterException {
+  public void cut(List<String> from, List<String> to, boolean bothWays, @Nullable Duration time) {
     Changes changes = new Changes(time);
     changes.cut(from, to);
     if (bothWays) {
@@ -136,18 +128,18 @@ public final class ClusterLinks {
   /// Delays the messages that a node sends. Returns false if it is down.
   ///
   /// @param time the length of the fault; null if it lasts until it is healed
-  public boolean delay(String id, Duration by, @Nullable Duration time) throws ClusterException {
+  public boolean delay(String id, Duration by, @Nullable Duration time) {
     Node node = node(id);
     Changes changes = new Changes(time);
     changes.make(node, () -> delay(node, by, changes.timeLeft()));
     return changes.begun;
   }
 
-  private void delay(Node node, Duration by, @Nullable Duration time) throws ClusterException {
+  private void delay(Node node, Duration by, @Nullable Duration time) {
     try {
       probe.at(node.address).delay(by, time);
     } catch (ClusterException e) {
-      if (e.problem().code() != ErrorCode.NOT_FOUND) {
+      if (!e.is(ErrorCode.NOT_FOUND)) {
         throw e;
       }
       if (!by.isZero()) {
@@ -158,7 +150,7 @@ public final class ClusterLinks {
   }
 
   /// Heals all links of a local cluster, or those of a remote one that this object has cut.
-  public void heal() throws ClusterException {
+  public void heal() {
     if (ownCuts != null) {
       heal(ownCuts);
       return;
@@ -170,7 +162,7 @@ public final class ClusterLinks {
   }
 
   /// Removes each healed link from the set. A node that does not answer keeps no other link cut.
-  private void heal(Set<Direction> cuts) throws ClusterException {
+  private void heal(Set<Direction> cuts) {
     String failure = null;
     for (Direction cut : List.copyOf(cuts)) {
       try {
@@ -232,7 +224,7 @@ public final class ClusterLinks {
       return end == null ? null : end.remaining();
     }
 
-    void cut(List<String> from, List<String> to) throws ClusterException {
+    void cut(List<String> from, List<String> to) {
       for (String sender : from) {
         Node node = node(sender);
         for (String receiver : to) {
@@ -244,7 +236,7 @@ public final class ClusterLinks {
       }
     }
 
-    void make(Node node, NodeProcess.Request request) throws ClusterException {
+    void make(Node node, Runnable request) {
       try {
         if (node.process == null) {
           send(node, request);
@@ -266,18 +258,14 @@ public final class ClusterLinks {
     }
   }
 
-  private static void send(Node node, NodeProcess.Request request) throws ClusterException {
+  private static void send(Node node, Runnable request) {
     try {
-      request.send();
+      request.run();
     } catch (ClusterException e) {
-      throw e.problem().code() == ErrorCode.INDETERMINATE
+      throw e.is(ErrorCode.INDETERMINATE)
           ? ClusterException.indeterminate(
               "the links of node " + node.id + " may have changed: " + e.getMessage(), REPEAT)
-          : new ClusterException(
-              new Problem(
-                  e.problem().code(),
-                  "cannot change the links of node " + node.id + ": " + e.getMessage(),
-                  e.problem().hint()));
+          : e.after("cannot change the links of node " + node.id + ": ");
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Members;
 import io.raftctl.api.NewNodeId;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeDescription;
@@ -47,7 +47,7 @@ public final class ClusterMembers {
   /// says so.
   ///
   /// @param wanted its id, or null for the next free one
-  public NodeProcess add(@Nullable String wanted) throws ClusterException {
+  public NodeProcess add(@Nullable String wanted) {
     awaitTurn();
     try {
       requirePossible(wanted);
@@ -66,16 +66,15 @@ public final class ClusterMembers {
   }
 
   /// Waits for the end of another change, and takes the lock.
-  private void awaitTurn() throws ClusterException {
+  private void awaitTurn() {
     try {
       lock.lockInterruptibly();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.unavailable("interrupted", "");
+      throw ClusterException.interrupted(ErrorCode.UNAVAILABLE);
     }
   }
 
-  private NodeProcess reservePlace(@Nullable String wanted) throws ClusterException {
+  private NodeProcess reservePlace(@Nullable String wanted) {
     Members members = requireMembers();
     String id = wanted == null ? nextId(members) : requireFree(wanted, members);
     return listed.enlist(
@@ -92,7 +91,7 @@ public final class ClusterMembers {
         });
   }
 
-  private void requirePossible(@Nullable String id) throws ClusterException {
+  private void requirePossible(@Nullable String id) {
     if (id != null && !id.matches("[1-9][0-9]{0,8}")) {
       throw ClusterException.usage("'" + id + "' is not the id of a local node", "use a number");
     }
@@ -109,14 +108,14 @@ public final class ClusterMembers {
   }
 
   /// Waits for a leader, and returns the members; null if there is no leader in time.
-  private @Nullable Members awaitMembers(Duration usual) throws ClusterException {
+  private @Nullable Members awaitMembers(Duration usual) {
     Duration timeout = cluster.description().stretched(usual);
     return cluster.await(it -> it.leader().isPresent(), timeout).leader().isPresent()
         ? cluster.known()
         : null;
   }
 
-  private Members requireMembers() throws ClusterException {
+  private Members requireMembers() {
     Members members = awaitMembers(OBSERVE_TIMEOUT);
     if (members == null) {
       throw ClusterException.unavailable(
@@ -126,12 +125,12 @@ public final class ClusterMembers {
   }
 
   /// The next free id, by the last observation of the cluster.
-  public String nextId() throws ClusterException {
+  public String nextId() {
     Members members = cluster.known();
     return nextId(members == null ? new Members("", List.of(), List.of()) : members);
   }
 
-  private String nextId(Members members) throws ClusterException {
+  private String nextId(Members members) {
     return NewNodeId.next(
         Stream.of(
                 cluster.ids(),
@@ -141,7 +140,7 @@ public final class ClusterMembers {
             .flatMap(List::stream));
   }
 
-  private String requireFree(String id, Members members) throws ClusterException {
+  private String requireFree(String id, Members members) {
     if (members.member(id).isPresent()) {
       throw ClusterException.negative(
           "node " + id + " is already a member, started outside of this local cluster",
@@ -166,7 +165,7 @@ public final class ClusterMembers {
 
   /// Waits until the node votes. The node asks to join by itself, and gets its vote once it has
   /// caught up. The request at the end returns once the promotion is committed.
-  private void awaitVote(NodeProcess newNode) throws ClusterException {
+  private void awaitVote(NodeProcess newNode) {
     Duration timeout = cluster.description().stretched(JOIN_TIMEOUT);
     if (!Polling.untilOrFail(timeout, () -> votes(newNode))) {
       throw ClusterException.unavailable(
@@ -176,7 +175,7 @@ public final class ClusterMembers {
     changeMembers(new Members.Change(List.of(), List.of(newNode.id()), List.of()));
   }
 
-  private boolean votes(NodeProcess node) throws ClusterException {
+  private boolean votes(NodeProcess node) {
     node.requireRunning();
     Members members = awaitMembers(Duration.ZERO);
     return members != null && members.member(node.id()).filter(Members.Member::votes).isPresent();
@@ -187,7 +186,7 @@ public final class ClusterMembers {
   /// @param founders the founders in `cluster.json` before the addition
   /// @return the error for the user
   private ClusterException undoAddition(
-      NodeProcess newNode, String founders, ClusterException failure) throws ClusterException {
+      NodeProcess newNode, String founders, ClusterException failure) {
     boolean interrupted = Thread.interrupted(); // The removal must not be interrupted.
     try {
       cluster.kill(newNode);
@@ -196,7 +195,7 @@ public final class ClusterMembers {
             description -> description.without(List.of(newNode.id())).withFounders(founders));
         directory.forget(newNode.id());
         dropRemovedLocked(Duration.ZERO); // It may have been a member for a moment.
-        return failure.problem().code() == ErrorCode.INDETERMINATE
+        return failure.is(ErrorCode.INDETERMINATE)
             ? ClusterException.unavailable(
                 failure.problem().message(), "the addition was undone; try again")
             : failure;
@@ -219,13 +218,13 @@ public final class ClusterMembers {
       changeMembers(new Members.Change(List.of(), List.of(), List.of(id)));
       return true;
     } catch (ClusterException e) {
-      return e.problem().code() == ErrorCode.NOT_FOUND;
+      return e.is(ErrorCode.NOT_FOUND);
     }
   }
 
   /// Removes nodes from the cluster for good, in one change, and ends their processes. Their data
   /// stay.
-  public void remove(List<NodeProcess> leaving) throws ClusterException {
+  public void remove(List<NodeProcess> leaving) {
     awaitTurn();
     try {
       leave(leaving);
@@ -234,7 +233,7 @@ public final class ClusterMembers {
     }
   }
 
-  private void leave(List<NodeProcess> leaving) throws ClusterException {
+  private void leave(List<NodeProcess> leaving) {
     List<String> ids = leaving.stream().map(NodeProcess::id).toList();
     Members members = requireMembers();
     List<String> known =
@@ -259,7 +258,7 @@ public final class ClusterMembers {
   ///
   /// @param timeout the time to wait for another change, and then for a leader; in a slow cluster,
   ///   the wait for a leader is longer
-  public void dropRemoved(Duration timeout) throws ClusterException {
+  public void dropRemoved(Duration timeout) {
     try {
       if (lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
@@ -273,7 +272,7 @@ public final class ClusterMembers {
     }
   }
 
-  private void dropRemovedLocked(Duration timeout) throws ClusterException {
+  private void dropRemovedLocked(Duration timeout) {
     Members members = awaitMembers(timeout);
     if (members == null) {
       return;
@@ -303,7 +302,7 @@ public final class ClusterMembers {
     }
   }
 
-  private void stopAndUnlist(List<NodeProcess> leaving) throws ClusterException {
+  private void stopAndUnlist(List<NodeProcess> leaving) {
     for (NodeProcess node : leaving) {
       node.stop();
     }
@@ -315,7 +314,7 @@ public final class ClusterMembers {
   /// it may not vote yet.
   ///
   /// @param id the id of the new node, from [#nextId()]
-  public NodeProcess replace(NodeProcess removed, String id) throws ClusterException {
+  public NodeProcess replace(NodeProcess removed, String id) {
     awaitTurn();
     try {
       stopAndUnlist(List.of(removed));
@@ -331,7 +330,7 @@ public final class ClusterMembers {
     }
   }
 
-  private void changeMembers(Members.Change change) throws ClusterException {
+  private void changeMembers(Members.Change change) {
     cluster.client(CHANGE_TIMEOUT).changeMembers(change);
   }
 }

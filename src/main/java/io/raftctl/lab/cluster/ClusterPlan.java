@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.Ports;
 import java.util.OptionalInt;
@@ -59,7 +59,7 @@ public record ClusterPlan(
   }
 
   /// Refuses invalid options before anything is changed.
-  public void check() throws ClusterException {
+  public void check() {
     if (!NAME.matcher(name).matches()) {
       throw ClusterException.usage(
           "'" + name + "' is not a valid name for a cluster",

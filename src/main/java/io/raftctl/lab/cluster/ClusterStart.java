@@ -1,11 +1,11 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.AtExit;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
-import io.raftctl.lab.cluster.process.AtExit;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.security.ClientCredentials;
 import java.util.List;
@@ -44,7 +44,7 @@ final class ClusterStart {
   }
 
   /// Returns once every node serves.
-  LocalCluster run() throws ClusterException {
+  LocalCluster run() {
     plan.check();
     AtExit atExit = new AtExit("end of start", this::interrupt);
     try {
@@ -70,7 +70,7 @@ final class ClusterStart {
 
   /// Deletes an ephemeral cluster, and waits for the end of the process. Never returns, so that no
   /// failed start is reported.
-  private void undoAndWait() throws ClusterException {
+  private void undoAndWait() {
     try {
       if (plan.ephemeral()) {
         plan.directory().delete();
@@ -96,7 +96,7 @@ final class ClusterStart {
     }
   }
 
-  private LocalCluster started() throws ClusterException {
+  private LocalCluster started() {
     boolean made = plan.directory().prepare();
     ClusterDirectory.Choices earlier = plan.directory().choices();
     ClusterClaim claim = new ClusterClaim(plan, registry);
@@ -126,7 +126,7 @@ final class ClusterStart {
   }
 
   /// Runs the steps that may refuse a cluster before its first node starts.
-  private void prepare(ClusterDescription description) throws ClusterException {
+  private void prepare(ClusterDescription description) {
     preparation.prepare(description);
     plan.directory().clearFaults();
     List<String> program = plan.directory().programOptions();
@@ -139,8 +139,7 @@ final class ClusterStart {
   ///
   /// @param earlier the choices before this start
   /// @param made whether this start created the directory
-  private void undo(ClusterClaim claim, ClusterDirectory.Choices earlier, boolean made)
-      throws ClusterException {
+  private void undo(ClusterClaim claim, ClusterDirectory.Choices earlier, boolean made) {
     ClusterDirectory directory = plan.directory();
     Optional<ClusterDescription> replaced = claim.replaced();
     if (replaced.isPresent()) {
@@ -164,8 +163,7 @@ final class ClusterStart {
   /// Starts the nodes. If another program took a port after the check and before the start, this
   /// tries other ports.
   private LocalCluster running(
-      ClusterClaim claim, ClusterDescription first, ClientCredentials credentials)
-      throws ClusterException {
+      ClusterClaim claim, ClusterDescription first, ClientCredentials credentials) {
     ClusterDescription description = first;
     for (int attempt = 1; ; attempt++) {
       LocalCluster cluster = new LocalCluster(description, registry, program, credentials, true);

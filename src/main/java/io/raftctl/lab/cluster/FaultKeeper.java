@@ -1,9 +1,9 @@
 package io.raftctl.lab.cluster;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.FileErrors;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
@@ -42,10 +42,9 @@ public final class FaultKeeper {
   /// Makes this process the keeper of a cluster.
   ///
   /// @param faults runs the words of a request, and returns the reply
-  public FaultKeeper(LocalCluster cluster, Function<List<String>, JsonObject> faults)
-      throws ClusterException {
+  public FaultKeeper(LocalCluster cluster, Function<List<String>, JsonObject> faults) {
     this.cluster = cluster;
-    this.directory = ClusterDirectory.of(cluster.description().directory());
+    this.directory = new ClusterDirectory(cluster.description().directory());
     this.faults = faults;
     try {
       Files.createDirectories(directory.faults());
@@ -104,16 +103,16 @@ public final class FaultKeeper {
   }
 
   /// The keeper of a cluster. Starts one if the cluster is detached and has none.
-  static ProcessIdentity require(ClusterDescription cluster) throws ClusterException {
+  static ProcessIdentity require(ClusterDescription cluster) {
     ClusterDescription kept =
         cluster.hasKeeper()
             ? cluster
-            : ClusterDirectory.of(cluster.directory())
+            : new ClusterDirectory(cluster.directory())
                 .update(now -> now.hasKeeper() ? now : now.withKeeper(spawn(now)), cluster);
     return Objects.requireNonNull(kept.keeper());
   }
 
-  private static ProcessIdentity spawn(ClusterDescription cluster) throws ClusterException {
+  private static ProcessIdentity spawn(ClusterDescription cluster) {
     if (cluster.state() == ClusterDescription.State.SUPERVISED) {
       throw ClusterException.unavailable(
           "the process that runs the cluster " + cluster.name() + " takes no faults now",
@@ -125,7 +124,7 @@ public final class FaultKeeper {
     List<String> words = JavaNodeProgram.small().raftctl();
     words.addAll(List.of(COMMAND, cluster.directory().toString()));
     try {
-      Path folder = Files.createDirectories(ClusterDirectory.of(cluster.directory()).faults());
+      Path folder = Files.createDirectories(new ClusterDirectory(cluster.directory()).faults());
       Process process =
           NodeProcess.inOwnSession(NodeProcess.DETACHED_TRAP, words)
               .directory(cluster.directory().toFile())
@@ -143,7 +142,7 @@ public final class FaultKeeper {
   /// `cluster.json`, so the keeper is not in the middle of starting a node.
   ///
   /// @return the cluster with its nodes, in a state in which it gets no new keeper
-  static ClusterDescription end(ClusterDescription cluster) throws ClusterException {
+  static ClusterDescription end(ClusterDescription cluster) {
     ProcessIdentity keeper = cluster.keeper();
     if (keeper != null && Signal.KILL.sendTo(keeper)) {
       var _ = Polling.untilOrFail(END_MAX, () -> !keeper.alive());

@@ -3,10 +3,10 @@ package io.raftctl.lab.cluster;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.Json;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.Polling;
@@ -35,10 +35,10 @@ public final class FaultRequests {
 
   /// Sends a line to the keeper, and waits for its reply.
   public static JsonObject ask(ClusterDescription cluster, List<String> words)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     ProcessIdentity keeper = FaultKeeper.require(cluster);
     Path request =
-        ClusterDirectory.of(cluster.directory()).faults().resolve(UUID.randomUUID() + ENDING);
+        new ClusterDirectory(cluster.directory()).faults().resolve(UUID.randomUUID() + ENDING);
     Path reply = replyTo(request);
     Deadline taking = Deadline.after(TAKING_MAX);
     try {

@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The nodes that `cluster.json` lists, with their processes.
 ///
@@ -28,7 +29,7 @@ final class ListedNodes {
       ClusterDescription description,
       ClusterRegistry registry,
       Function<NodeDescription, NodeProcess> newProcess) {
-    this.directory = ClusterDirectory.of(description.directory());
+    this.directory = new ClusterDirectory(description.directory());
     this.registry = registry;
     this.newProcess = newProcess;
     this.description = description;
@@ -48,19 +49,19 @@ final class ListedNodes {
   }
 
   /// Writes the current processes to `cluster.json`.
-  void save() throws ClusterException {
+  void save() {
     change(saved -> saved);
   }
 
   /// Changes `cluster.json`, and takes over changes of other processes.
-  synchronized void change(ClusterDirectory.Change change) throws ClusterException {
+  synchronized void change(UnaryOperator<ClusterDescription> change) {
     if (!closed) {
       adopt(directory.update(saved -> change.apply(withProcesses(saved)), description));
     }
   }
 
   /// Starts the process of a node. Returns false if it has one.
-  boolean start(NodeProcess node) throws ClusterException {
+  boolean start(NodeProcess node) {
     AtomicBoolean started = new AtomicBoolean();
     change(
         now -> {
@@ -93,20 +94,14 @@ final class ListedNodes {
     return closed;
   }
 
-  /// Finds free ports for a node.
-  @FunctionalInterface
-  interface Place {
-    NodeDescription among(List<ClusterDescription> clusters) throws ClusterException;
-  }
-
   /// Reserves ports for one more node, under the lock of the registry.
   ///
   /// @param place finds the ports, given all clusters
-  NodeProcess enlist(Place place) throws ClusterException {
+  NodeProcess enlist(Function<List<ClusterDescription>, NodeDescription> place) {
     NodeDescription added =
         registry.locked(
             () -> {
-              NodeDescription newNode = place.among(registry.list());
+              NodeDescription newNode = place.apply(registry.list());
               change(saved -> saved.withFounders().with(newNode));
               return newNode;
             });

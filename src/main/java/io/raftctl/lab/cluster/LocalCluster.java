@@ -1,9 +1,10 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.api.AtExit;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Members;
 import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ReadReply;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
@@ -14,7 +15,6 @@ import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.observed.ClusterWatch;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
-import io.raftctl.lab.cluster.process.AtExit;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,7 @@ public final class LocalCluster implements AutoCloseable {
       NodeProgram program,
       ClientCredentials credentials,
       boolean supervising) {
-    this.directory = ClusterDirectory.of(description.directory());
+    this.directory = new ClusterDirectory(description.directory());
     this.registry = registry;
     this.program = program;
     this.supervising = supervising;
@@ -86,7 +87,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   private NodeProcess process(NodeDescription node, boolean detached) {
-    NodeProcess.Command command =
+    Function<ClusterDescription, List<String>> command =
         now -> {
           List<String> peerOptions = now.peerOptions(node.id());
           Path ready = directory.readyFile(node.id());
@@ -109,13 +110,7 @@ public final class LocalCluster implements AutoCloseable {
   public interface Preparation {
     Preparation NONE = _ -> {};
 
-    void prepare(ClusterDescription cluster) throws ClusterException;
-  }
-
-  /// Starts a cluster without a [Preparation].
-  public static LocalCluster start(ClusterPlan plan, ClusterRegistry registry, NodeProgram program)
-      throws ClusterException {
-    return start(plan, registry, program, Preparation.NONE);
+    void prepare(ClusterDescription cluster);
   }
 
   /// Starts a cluster, and returns once every node serves. A failed start leaves no process behind.
@@ -123,23 +118,20 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @param preparation called once, when the directory is reserved
   public static LocalCluster start(
-      ClusterPlan plan, ClusterRegistry registry, NodeProgram program, Preparation preparation)
-      throws ClusterException {
+      ClusterPlan plan, ClusterRegistry registry, NodeProgram program, Preparation preparation) {
     return new ClusterStart(plan, registry, program, preparation).run();
   }
 
   /// Attaches to a detached cluster.
   public static LocalCluster attach(
-      ClusterDescription description, ClusterRegistry registry, NodeProgram program)
-      throws ClusterException {
-    ClientCredentials credentials = ClusterDirectory.of(description.directory()).credentials();
+      ClusterDescription description, ClusterRegistry registry, NodeProgram program) {
+    ClientCredentials credentials = new ClusterDirectory(description.directory()).credentials();
     return new LocalCluster(description, registry, program, credentials, false);
   }
 
   /// Ends a running cluster of any process. Its data stay, unless it is ephemeral.
   public static void stop(
-      ClusterDescription description, ClusterRegistry registry, NodeProgram program)
-      throws ClusterException {
+      ClusterDescription description, ClusterRegistry registry, NodeProgram program) {
     ProcessIdentity supervisor = description.supervisor();
     if (supervisor == null || !supervisor.alive()) {
       LocalCluster detached = attach(description, registry, program);
@@ -243,8 +235,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Observes the nodes until `wanted` is true or the time is over. Returns the last observation.
-  public Observation await(Predicate<Observation> wanted, Duration timeout)
-      throws ClusterException {
+  public Observation await(Predicate<Observation> wanted, Duration timeout) {
     AtomicReference<Observation> last = new AtomicReference<>();
     var _ = Polling.untilOrFail(timeout, () -> wanted.test(last.updateAndGet(_ -> observe())));
     return Objects.requireNonNull(last.get());
@@ -271,7 +262,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts a node, and returns once it serves. Returns false if it was running, for example
   /// because another session has started it.
-  public boolean start(NodeProcess node) throws ClusterException {
+  public boolean start(NodeProcess node) {
     if (!launch(node)) {
       return false;
     }
@@ -286,7 +277,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Starts the process of a node. Returns false if it has one.
-  boolean launch(NodeProcess node) throws ClusterException {
+  boolean launch(NodeProcess node) {
     synchronized (launching) {
       if (ending) {
         throw isEnding();
@@ -301,14 +292,14 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Kills a node. Returns false if it was down.
-  public boolean kill(NodeProcess node) throws ClusterException {
+  public boolean kill(NodeProcess node) {
     boolean done = node.kill();
     listed.save();
     return done;
   }
 
   /// Stops a node. Returns false if it was down.
-  public boolean stop(NodeProcess node) throws ClusterException {
+  public boolean stop(NodeProcess node) {
     boolean done = node.stop();
     listed.save();
     return done;
@@ -317,7 +308,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Stops a node, which must end by itself in this time. Returns false if it was down.
   ///
   /// @throws ClusterException if the node has not ended; it is then killed
-  public boolean stop(NodeProcess node, Duration atMost) throws ClusterException {
+  public boolean stop(NodeProcess node, Duration atMost) {
     boolean done = node.terminate(atMost);
     if (kill(node)) {
       throw ClusterException.negative(
@@ -337,21 +328,21 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Keeps the directory of an ephemeral cluster, unless the cluster is ending.
-  public void keep() throws ClusterException {
+  public void keep() {
     if (!ending) {
       listed.change(ClusterDescription::kept);
     }
   }
 
   /// Lets the nodes run on without this process; for `--detach`.
-  public synchronized void detach() throws ClusterException {
+  public synchronized void detach() {
     listed.change(ClusterDescription::detachedFromSupervisor);
     listed.close();
     atExit.unset();
   }
 
   /// Ends all nodes, also those of a detached cluster.
-  public void stopAll() throws ClusterException {
+  public void stopAll() {
     synchronized (launching) {
       ending = true;
     }
@@ -359,7 +350,7 @@ public final class LocalCluster implements AutoCloseable {
     atExit.unset();
   }
 
-  private synchronized void stopAllThatRun() throws ClusterException {
+  private synchronized void stopAllThatRun() {
     if (listed.isClosed()) {
       return;
     }
@@ -377,7 +368,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Notes in `cluster.json` that all nodes have ended. If an ephemeral cluster has a supervisor,
   /// the file stays as it is: while it names a running supervisor, other processes do not delete
   /// the cluster.
-  private void noteStopped() throws ClusterException {
+  private void noteStopped() {
     boolean guarded = description().ephemeral() && description().supervisor() != null;
     if (!guarded && directory.holdsCluster()) { // The directory may have been deleted.
       listed.change(ClusterDescription::stopped);
@@ -386,7 +377,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Deletes a cluster whose nodes have ended. The logs stay if an error has named one of them.
-  synchronized void discard() throws ClusterException {
+  synchronized void discard() {
     if (nodes().stream().anyMatch(NodeProcess::logNamed)) {
       directory.deleteExceptLogs();
     } else {
@@ -397,16 +388,15 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   @Override
-  public void close() throws ClusterException {
-    if (supervising && !closed()) {
+  public void close() {
+    boolean isOpen;
+    synchronized (this) { // Waits while the nodes are ending.
+      isOpen = !listed.isClosed();
+    }
+    if (supervising && isOpen) {
       members.dropRemoved(Duration.ZERO);
       stopAll();
     }
-  }
-
-  /// Whether the nodes have ended or were detached. Waits while they are ending.
-  private synchronized boolean closed() {
-    return listed.isClosed();
   }
 
   private void closeQuietly() {
@@ -422,7 +412,7 @@ public final class LocalCluster implements AutoCloseable {
     return atExit.set();
   }
 
-  void startAll() throws ClusterException {
+  void startAll() {
     for (NodeProcess node : nodes()) {
       launch(node);
     }
@@ -445,7 +435,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Takes nodes out of `cluster.json` that were removed while no session was open. Such a node
   /// ends at its start.
-  private void dropThoseRemoved(ClusterException refusal) throws ClusterException {
+  private void dropThoseRemoved(ClusterException refusal) {
     members.dropRemoved(LEADER_TIMEOUT);
     if (nodes().stream().anyMatch(NodeProcess::expelled)) {
       throw refusal;
@@ -453,7 +443,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Ends all nodes after a failed start. Their log files stay.
-  synchronized void abandon() throws ClusterException {
+  synchronized void abandon() {
     for (NodeProcess node : nodes()) {
       node.kill();
     }

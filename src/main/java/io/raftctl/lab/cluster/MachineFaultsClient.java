@@ -1,9 +1,8 @@
 package io.raftctl.lab.cluster;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
@@ -27,33 +26,33 @@ public record MachineFaultsClient(String id, String http, ClientCredentials cred
       long syncsFailed, long syncsSlowed, long writesRefused, long clockReadWrong) {}
 
   /// Makes every sync take this much longer.
-  public void slowSync(Duration by) throws ClusterException {
+  public void slowSync(Duration by) {
     ask("/disk?slowSyncMillis=" + by.toMillis());
   }
 
   /// Makes the disk refuse everything that needs more room.
-  public void fillDisk() throws ClusterException {
+  public void fillDisk() {
     ask("/disk?full=true");
   }
 
   /// Makes a sync fail, which ends the node.
   ///
   /// @param at the number of the sync from now on; 1 is the next one
-  public void failSync(long at) throws ClusterException {
+  public void failSync(long at) {
     ask("/disk?failSyncAt=" + at);
   }
 
   /// Makes the clock jump ahead.
   ///
   /// @param by at most [#JUMP_MAX]
-  public void jumpClock(Duration by) throws ClusterException {
+  public void jumpClock(Duration by) {
     ask("/clock?jumpMillis=" + by.toMillis());
   }
 
   /// Makes the clock run at a wrong rate.
   ///
   /// @param rate seconds of this clock in a real second
-  public void driftClock(double rate) throws ClusterException {
+  public void driftClock(double rate) {
     ask("/clock?rate=" + rate);
   }
 
@@ -95,7 +94,7 @@ public record MachineFaultsClient(String id, String http, ClientCredentials cred
   }
 
   /// The faults in force, in a few words; empty if there are none.
-  public String faultsInForce() throws ClusterException {
+  public String faultsInForce() {
     JsonObject disk = ask("/disk");
     JsonObject clock = ask("/clock");
     List<String> words = new ArrayList<>();
@@ -114,22 +113,20 @@ public record MachineFaultsClient(String id, String http, ClientCredentials cred
     return String.join(", ", words);
   }
 
-  private JsonObject operate(String route) throws ClusterException {
+  private JsonObject operate(String route) {
     return NodeProbe.far(credentials).at(http).operate(route);
   }
 
-  private JsonObject ask(String route) throws ClusterException {
+  private JsonObject ask(String route) {
     try {
       return operate(route);
     } catch (ClusterException e) {
       String request = "the request " + route + " to node " + id;
-      throw e.problem().code() == ErrorCode.INDETERMINATE
+      throw e.is(ErrorCode.INDETERMINATE)
           ? ClusterException.indeterminate(
               request + " may have taken effect: " + e.getMessage(),
               "restart the node to end the faults of its disk and its clock")
-          : new ClusterException(
-              new Problem(
-                  e.problem().code(), request + " failed: " + e.getMessage(), e.problem().hint()));
+          : e.after(request + " failed: ");
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.FileErrors;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeDescription;
@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,17 +92,6 @@ public final class NodeProcess {
     DOWN
   }
 
-  /// Returns the command line for a start in this cluster. May write files that the node needs.
-  @FunctionalInterface
-  interface Command {
-    List<String> in(ClusterDescription cluster) throws ClusterException;
-  }
-
-  /// A request to the node, which a paused process cannot answer.
-  interface Request {
-    void send() throws ClusterException;
-  }
-
   private static final class Running {
     final ProcessIdentity identity;
     final CompletableFuture<OptionalInt> exit;
@@ -115,7 +105,7 @@ public final class NodeProcess {
 
     /// The requests to send when the pause ends, in their order. Guarded by itself, also while they
     /// are sent.
-    final List<Request> delayed = new ArrayList<>();
+    final List<Runnable> delayed = new ArrayList<>();
 
     Running(ProcessIdentity identity, CompletableFuture<OptionalInt> exit, boolean isChild) {
       this.identity = identity;
@@ -143,20 +133,21 @@ public final class NodeProcess {
   private final NodeDescription node;
   private final ClusterDirectory directory;
   private final ClientCredentials credentials;
-  private final Command command;
+  private final Function<ClusterDescription, List<String>> command;
   private final boolean detached;
   private final BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd;
   private volatile @Nullable Running running;
   private volatile long logStart;
   private volatile boolean logNamed;
 
+  /// @param command gives the command line for a start, and may write files that the node needs
   /// @param onUnexpectedEnd called if the process ends without a request from this session, with
   ///   its exit code if that is known
   NodeProcess(
       NodeDescription node,
       ClusterDirectory directory,
       ClientCredentials credentials,
-      Command command,
+      Function<ClusterDescription, List<String>> command,
       boolean detached,
       BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd) {
     this.node = node;
@@ -230,9 +221,9 @@ public final class NodeProcess {
   }
 
   /// Starts the process; `awaitReady` waits until it serves.
-  synchronized void start(ClusterDescription cluster) throws ClusterException {
+  synchronized void start(ClusterDescription cluster) {
     assert state() == State.DOWN : "one process a node";
-    List<String> words = command.in(cluster);
+    List<String> words = command.apply(cluster);
     try {
       Files.deleteIfExists(directory.readyFile(id()));
       TimedFaults.forget(directory, id());
@@ -269,7 +260,7 @@ public final class NodeProcess {
   }
 
   /// Waits until the node serves. If the process ends before, the error quotes its last output.
-  void awaitReady(long deadlineNanos) throws ClusterException {
+  void awaitReady(long deadlineNanos) {
     while (!Files.exists(directory.readyFile(id()))) {
       Running now = alive();
       if (now == null) {
@@ -288,18 +279,18 @@ public final class NodeProcess {
 
   /// Kills the process, as in a crash. Returns false if there was none, or if it has not ended in
   /// time.
-  public boolean kill() throws ClusterException {
+  public boolean kill() {
     return end(Signal.KILL, KILL_TIMEOUT);
   }
 
   /// Asks the process to end, and kills it if it does not. Returns false if there was none, or if
   /// it has not ended in time.
-  public boolean stop() throws ClusterException {
+  public boolean stop() {
     return terminate(STOP_TIMEOUT) || kill();
   }
 
   /// Asks the process to end. Returns false if there was none, or if it has not ended in time.
-  boolean terminate(Duration atMost) throws ClusterException {
+  boolean terminate(Duration atMost) {
     return end(Signal.TERM, atMost);
   }
 
@@ -320,14 +311,14 @@ public final class NodeProcess {
   }
 
   /// Fails with the last output of the process if it has ended.
-  void requireRunning() throws ClusterException {
+  void requireRunning() {
     if (state() == State.DOWN) {
       throw ClusterException.local("node " + id() + " ended: " + lastOutput(), logHint());
     }
   }
 
   /// Freezes the process. Its connections stay open, but nothing answers.
-  public boolean pause() throws ClusterException {
+  public boolean pause() {
     Running now = running;
     if (state() != State.RUNNING || now == null) {
       return false;
@@ -346,7 +337,7 @@ public final class NodeProcess {
 
   /// Makes the clock of the node jump ahead, now or at the end of a pause. Returns false if the
   /// node is down.
-  public boolean jumpClock(Duration by) throws ClusterException {
+  public boolean jumpClock(Duration by) {
     if (state() == State.DOWN) {
       return false;
     }
@@ -361,7 +352,7 @@ public final class NodeProcess {
           try {
             machine().jumpClock(by);
           } catch (ClusterException e) {
-            mayHaveJumped.set(e.problem().code() == ErrorCode.INDETERMINATE);
+            mayHaveJumped.set(e.is(ErrorCode.INDETERMINATE));
             throw e;
           }
         });
@@ -369,7 +360,7 @@ public final class NodeProcess {
   }
 
   /// Sends a request now, or at the end of a pause. A node that is down gets none.
-  void request(Request request) throws ClusterException {
+  void request(Runnable request) {
     Running now = alive();
     if (now == null) {
       return;
@@ -384,7 +375,7 @@ public final class NodeProcess {
       if (state(now) == State.PAUSED) {
         now.delayed.add(request);
       } else {
-        request.send();
+        request.run();
       }
     }
   }
@@ -394,7 +385,7 @@ public final class NodeProcess {
   ///
   /// @throws ClusterException if the node does not answer, and the rest is sent later; or if it has
   ///   refused a request, which is not sent again
-  void sendDelayed() throws ClusterException {
+  void sendDelayed() {
     Running now = running;
     if (now == null) {
       return;
@@ -403,7 +394,7 @@ public final class NodeProcess {
     synchronized (now.delayed) {
       while (!now.delayed.isEmpty() && state(now) == State.RUNNING) {
         try {
-          now.delayed.getFirst().send();
+          now.delayed.getFirst().run();
         } catch (ClusterException e) {
           ErrorCode code = e.problem().code();
           if (code == ErrorCode.UNAVAILABLE || code == ErrorCode.INDETERMINATE) {
@@ -421,7 +412,7 @@ public final class NodeProcess {
 
   /// Ends a pause. Returns false if there was none, or if the signal could not be sent. A pause
   /// that this session began may have ended already.
-  public boolean resume() throws ClusterException {
+  public boolean resume() {
     Running now = running;
     if (now == null || !(now.paused || state(now) == State.PAUSED)) {
       return false;
@@ -434,7 +425,7 @@ public final class NodeProcess {
     return sent;
   }
 
-  private boolean end(Signal signal, Duration timeout) throws ClusterException {
+  private boolean end(Signal signal, Duration timeout) {
     Running now = alive();
     if (now == null) {
       return false;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
 import io.raftctl.lab.cluster.process.Signal;
 import java.io.IOException;
@@ -17,7 +17,7 @@ record PauseGuard(Process shell) {
   private static final String SCRIPT =
       "trap '' HUP INT TERM TSTP; read -r line || kill -KILL \"$1\"";
 
-  static PauseGuard of(ProcessIdentity process) throws ClusterException {
+  static PauseGuard of(ProcessIdentity process) {
     List<String> command = List.of("/bin/sh", "-c", SCRIPT, "sh", Long.toString(process.pid()));
     try {
       return new PauseGuard(

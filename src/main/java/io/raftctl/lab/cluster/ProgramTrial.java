@@ -2,7 +2,8 @@ package io.raftctl.lab.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.process.InheritedState;
 import java.io.File;
@@ -25,7 +26,7 @@ final class ProgramTrial {
   private ProgramTrial() {}
 
   /// @param directory the working directory of the nodes
-  static void require(String command, Path directory) throws ClusterException {
+  static void require(String command, Path directory) {
     try {
       Process shell =
           InheritedState.CURRENT
@@ -49,8 +50,7 @@ final class ProgramTrial {
     } catch (IOException e) {
       throw ClusterException.local("cannot start a shell: " + e.getMessage(), Signal.SHELL_HINT);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.unavailable("interrupted", "");
+      throw ClusterException.interrupted(ErrorCode.UNAVAILABLE);
     }
   }
 }

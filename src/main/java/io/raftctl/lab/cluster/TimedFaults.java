@@ -1,7 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.FileErrors;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Kills and pauses that end by themselves. Any thread may call.
@@ -23,29 +23,22 @@ public final class TimedFaults {
   private final LocalCluster cluster;
   private final ClusterDirectory directory;
 
-  /// Brings a node into the state of a fault.
-  public interface Action {
-    /// Returns false if the node was in the wrong state.
-    boolean run() throws ClusterException;
-  }
-
   TimedFaults(LocalCluster cluster, ClusterDirectory directory) {
     this.cluster = cluster;
     this.directory = directory;
   }
 
-  /// Runs the action and returns its result. If the node is in this state for a time already, it
-  /// stays there until the later of the two ends.
+  /// Runs the action, which returns false if the node was in the wrong state. If the node is in
+  /// this state for a time already, it stays there until the later of the two ends.
   ///
   /// @param time the length of the fault; null if it lasts until a command ends it
   public synchronized boolean begin(
-      NodeProcess node, State state, @Nullable Duration time, Action action)
-      throws ClusterException {
+      NodeProcess node, State state, @Nullable Duration time, BooleanSupplier action) {
     if (time != null) {
       var _ = FaultKeeper.require(cluster.description());
     }
     Long earlier = node.state() == state ? end(node.id()) : null;
-    if (earlier == null && !action.run()) {
+    if (earlier == null && !action.getAsBoolean()) {
       return false;
     }
     if (time == null) {
@@ -63,7 +56,7 @@ public final class TimedFaults {
   }
 
   /// Starts or resumes the node if the time of its fault is over.
-  synchronized void endIfDue(String id) throws ClusterException {
+  synchronized void endIfDue(String id) {
     Long end = end(id);
     if (end == null || end > System.currentTimeMillis()) {
       return;

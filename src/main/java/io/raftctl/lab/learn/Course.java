@@ -2,7 +2,6 @@ package io.raftctl.lab.learn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.client.ClusterException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -39,7 +38,7 @@ public final class Course {
   }
 
   /// @param name one of [#NAMES]
-  public static Lesson lesson(String name) throws IOException, ClusterException {
+  public static Lesson lesson(String name) throws IOException {
     return LessonReader.read(name, Objects.requireNonNull(text(name), name));
   }
 }

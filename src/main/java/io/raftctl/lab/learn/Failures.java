@@ -1,6 +1,6 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.io.PrintStream;
 
 /// Reports the failure of a line as the command line does, because expectations refer to its words

@@ -1,6 +1,6 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.script.Expectation;
 import io.raftctl.lab.simulation.fault.Rule;
 import java.util.List;

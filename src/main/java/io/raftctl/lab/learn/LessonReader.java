@@ -1,6 +1,6 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.learn.Lesson.Choice;
 import io.raftctl.lab.learn.Lesson.Goal;
 import io.raftctl.lab.learn.Lesson.Question;
@@ -61,7 +61,7 @@ public final class LessonReader {
 
   /// @param source the name of the file in messages
   /// @throws ClusterException if a line for students is wrong
-  public static Lesson read(String source, String text) throws ClusterException {
+  public static Lesson read(String source, String text) {
     LessonReader reader = new LessonReader(source);
     reader.separate(text);
     return reader.lesson(BuiltInScenarios.title(text, source));
@@ -94,7 +94,7 @@ public final class LessonReader {
     }
   }
 
-  private Lesson lesson(String title) throws ClusterException {
+  private Lesson lesson(String title) {
     List<Question> questions = new ArrayList<>();
     SortedMap<Integer, String> withoutRule = new TreeMap<>();
     Rule rule = null;
@@ -127,7 +127,7 @@ public final class LessonReader {
         source, title, script.toString(), questions, rule, ruleLine, withoutRule, task);
   }
 
-  private Note next() throws ClusterException {
+  private Note next() {
     Note note = notes.removeFirst();
     if (note.text.isEmpty() != note.word.equals("reveal")) {
       String problem = note.text.isEmpty() ? "needs a text after it" : "takes no text";
@@ -140,7 +140,7 @@ public final class LessonReader {
     return !notes.isEmpty() && List.of(words).contains(notes.getFirst().word);
   }
 
-  private Rule rule(Note note, @Nullable Rule earlier) throws ClusterException {
+  private Rule rule(Note note, @Nullable Rule earlier) {
     if (earlier != null) {
       throw fault(note, "a lesson has one rule, and this one has " + earlier.word());
     }
@@ -151,8 +151,7 @@ public final class LessonReader {
     }
   }
 
-  private Question question(Note ask, SortedMap<Integer, String> withoutRule)
-      throws ClusterException {
+  private Question question(Note ask, SortedMap<Integer, String> withoutRule) {
     List<Choice> choices = new ArrayList<>();
     while (nextIs("right", "wrong")) {
       choices.add(choice(next()));
@@ -173,7 +172,7 @@ public final class LessonReader {
     return new Question(ask.line, ask.text, choices, next().line);
   }
 
-  private Choice choice(Note answer) throws ClusterException {
+  private Choice choice(Note answer) {
     List<Expectation> conditions = conditions(answer);
     if (!nextIs("why")) {
       throw fault(answer, "the answer has no reason; write 'why TEXT' after its 'when'");
@@ -182,7 +181,7 @@ public final class LessonReader {
     return new Choice(answer.line, answer.text, isRight, conditions, next().text);
   }
 
-  private List<Expectation> conditions(Note owner) throws ClusterException {
+  private List<Expectation> conditions(Note owner) {
     List<Expectation> conditions = new ArrayList<>();
     while (nextIs("when")) {
       conditions.add(Expectation.of(List.of((Expectation.WORD + " " + next().text).split("\\s+"))));
@@ -193,7 +192,7 @@ public final class LessonReader {
     return conditions;
   }
 
-  private Task task(Note task) throws ClusterException {
+  private Task task(Note task) {
     List<String> verbs = new ArrayList<>();
     List<Goal> goals = new ArrayList<>();
     List<String> hints = new ArrayList<>();
@@ -214,7 +213,7 @@ public final class LessonReader {
     return new Task(task.line, task.text, setup.toString(), verbs, goals, hints, solution);
   }
 
-  private Goal goal(Note goal, List<Goal> earlier) throws ClusterException {
+  private Goal goal(Note goal, List<Goal> earlier) {
     if (!OF_GOALS.contains(goal.text.split("\\s+", 2)[0])) {
       throw fault(goal, "a goal must not change the cluster; use show, status or log dump");
     }

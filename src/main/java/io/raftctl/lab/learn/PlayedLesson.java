@@ -1,6 +1,6 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.simulation.fault.Rule;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 public record PlayedLesson(Lesson lesson, Story story, @Nullable Story broken) {
   /// @param hasEvents whether to record the events, for a page
   /// @throws ClusterException if the lesson is wrong, with the file, the line and the cause
-  public static PlayedLesson of(Lesson lesson, Failures failures, boolean hasEvents)
-      throws ClusterException {
+  public static PlayedLesson of(Lesson lesson, Failures failures, boolean hasEvents) {
     Story story = completed(Story.play(lesson, null, failures, hasEvents, null));
     if (story.steps().stream().noneMatch(Story.Runs.class::isInstance)) {
       throw lesson.fault(1, "the lesson has no command");
@@ -27,7 +26,7 @@ public record PlayedLesson(Lesson lesson, Story story, @Nullable Story broken) {
     return new PlayedLesson(lesson, story, broken);
   }
 
-  private static Story completed(Story story) throws ClusterException {
+  private static Story completed(Story story) {
     if (story.failure() != null) {
       throw ClusterException.usage(story.failure().text(), LessonReader.HINT);
     }

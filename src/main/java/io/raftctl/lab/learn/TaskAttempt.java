@@ -1,6 +1,6 @@
 package io.raftctl.lab.learn;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.learn.Lesson.Goal;
 import io.raftctl.lab.learn.Lesson.Task;
 import io.raftctl.lab.script.ScriptRunner;
@@ -28,14 +28,14 @@ public final class TaskAttempt {
   private int reached;
 
   /// @throws ClusterException if the cluster cannot be prepared
-  public TaskAttempt(Lesson lesson, Task task, Failures failures) throws ClusterException {
+  public TaskAttempt(Lesson lesson, Task task, Failures failures) {
     this.lesson = lesson;
     this.task = task;
     this.failures = failures;
     this.cluster = prepared();
   }
 
-  private Stage prepared() throws ClusterException {
+  private Stage prepared() {
     Stage fresh = new Stage(failures, RunObservers.none(), null);
     LineNumberReader setup = new LineNumberReader(new StringReader(task.setup()));
     Story.Failure failure =
@@ -49,7 +49,7 @@ public final class TaskAttempt {
 
   /// Checks that the task is open at its start, and that its solution solves it. This ends the
   /// attempt.
-  public void checkSolution() throws ClusterException {
+  public void checkSolution() {
     if (openGoal() == null) {
       throw lesson.fault(task.line(), "the goals of the task are reached before it begins");
     }
@@ -104,7 +104,7 @@ public final class TaskAttempt {
   }
 
   /// Takes the last line back, and returns it; null if there is none.
-  public @Nullable String undo() throws ClusterException {
+  public @Nullable String undo() {
     if (lines.isEmpty()) {
       return null;
     }

@@ -2,13 +2,14 @@ package io.raftctl.lab.scenario;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.ScriptedWorld.NodeSummary;
+import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.node.Answer;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The verbs of clients and operators of a simulated cluster, with the syntax and the output of the
@@ -35,7 +37,7 @@ record ClientVerbs(ScenarioCluster cluster) {
   /// @param at the node to ask, or null for the leader
   private record Request(
       Line line, List<String> words, long micros, Consistency consistency, @Nullable NodeId at) {
-    static Request of(Line line) throws ClusterException {
+    static Request of(Line line) {
       List<String> words = new ArrayList<>();
       Duration timeout = TIMEOUT;
       Consistency consistency = Consistency.LINEARIZABLE;
@@ -65,7 +67,7 @@ record ClientVerbs(ScenarioCluster cluster) {
       return new Request(line, words, ScenarioCluster.micros(timeout), consistency, asked);
     }
 
-    private static Consistency consistency(String text) throws ClusterException {
+    private static Consistency consistency(String text) {
       try {
         return Consistency.valueOf(text.toUpperCase(Locale.ROOT));
       } catch (IllegalArgumentException e) {
@@ -75,7 +77,7 @@ record ClientVerbs(ScenarioCluster cluster) {
     }
 
     /// The command for the store, which takes this many arguments.
-    String command(int least, int most) throws ClusterException {
+    String command(int least, int most) {
       line.require(least <= words.size() && words.size() <= most);
       List<String> all = new ArrayList<>(words);
       all.addFirst(line.verb());
@@ -83,14 +85,10 @@ record ClientVerbs(ScenarioCluster cluster) {
     }
 
     /// The only argument after this action, such as the node in `log dump NODE`.
-    String after(String action) throws ClusterException {
+    String after(String action) {
       line.require(words.size() == 2 && words.getFirst().equals(action));
       return words.getLast();
     }
-  }
-
-  private interface Body {
-    void run(Request request) throws ClusterException;
   }
 
   List<Verb> all() {
@@ -107,16 +105,16 @@ record ClientVerbs(ScenarioCluster cluster) {
         verb("member ls|remove NODE…", "List or remove members", this::member));
   }
 
-  private static Verb verb(String usage, String description, Body body) {
-    return Verb.Kind.CLIENT.verb(usage, description, line -> body.run(Request.of(line)));
+  private static Verb verb(String usage, String description, Consumer<Request> body) {
+    return Verb.Kind.CLIENT.verb(usage, description, line -> body.accept(Request.of(line)));
   }
 
-  private void write(Request request, int least, int most) throws ClusterException {
+  private void write(Request request, int least, int most) {
     String command = request.command(least, most);
     print(request, reply(cluster.world().submit(command, request.at, request.micros)));
   }
 
-  private void get(Request request) throws ClusterException {
+  private void get(Request request) {
     Reply reply = read(request, 1);
     if (!reply.ok()) {
       throw ClusterException.negative("there is no key '" + request.words.getFirst() + "'", "");
@@ -124,12 +122,12 @@ record ClientVerbs(ScenarioCluster cluster) {
     print(request, reply);
   }
 
-  private Reply read(Request request, int least) throws ClusterException {
+  private Reply read(Request request, int least) {
     byte[] query = request.command(least, 1).getBytes(UTF_8);
     return reply(cluster.world().read(query, request.consistency, request.at, request.micros));
   }
 
-  private static Reply reply(Answer answer) throws ClusterException {
+  private static Reply reply(Answer answer) {
     requireSuccess(answer);
     if (answer instanceof Answer.Done done) {
       return done.reply();
@@ -140,7 +138,7 @@ record ClientVerbs(ScenarioCluster cluster) {
   }
 
   /// Fails if the answer is not a success. The caller handles [Answer.Known].
-  static void requireSuccess(Answer answer) throws ClusterException {
+  static void requireSuccess(Answer answer) {
     switch (answer) {
       case Answer.Done _, Answer.Known _ -> {}
       case Answer.NotLeader _ ->
@@ -163,29 +161,30 @@ record ClientVerbs(ScenarioCluster cluster) {
 
   private void status(Line line) {
     NodeId leader = cluster.world().leader().orElse(null);
-    List<NodeSummary> states = cluster.ids().stream().map(cluster::state).toList();
-    long term = states.stream().mapToLong(NodeSummary::term).max().orElse(0);
+    List<NodePicture> states = cluster.ids().stream().map(cluster::state).toList();
+    long term = states.stream().mapToLong(it -> it.status().term()).max().orElse(0);
     line.print(
         "cluster simulated, %s, term %d"
             .formatted(leader == null ? "no leader" : "leader " + leader, term));
     line.print(row("ID", "ROLE", "TERM", "COMMIT", "APPLIED", "LAST", "FIRST", "SNAPSHOT"));
-    for (NodeSummary node : states) {
+    for (NodePicture node : states) {
+      NodeStatus now = node.status();
       line.print(
-          node.role() == null
-              ? row(node.id(), node.roleText(), "-", "-", "-", "-", "-", "-")
+          node.isDown()
+              ? row(node.id(), node.role(), "-", "-", "-", "-", "-", "-")
               : row(
                   node.id(),
-                  node.roleText(),
-                  node.term(),
-                  node.commitIndex(),
-                  node.appliedIndex(),
-                  node.lastIndex(),
-                  node.firstIndex(),
-                  node.snapshotIndex()));
+                  node.role(),
+                  now.term(),
+                  now.commitIndex(),
+                  now.appliedIndex(),
+                  now.lastIndex(),
+                  now.firstIndex(),
+                  now.snapshotIndex()));
     }
-    for (NodeSummary node : states) {
-      if (!node.damage().isEmpty()) {
-        line.print("disk of " + node.id() + ": " + node.damage());
+    for (NodePicture node : states) {
+      if (node.status().damage().any()) {
+        line.print("disk of " + node.id() + ": " + node.status().damage().text());
       }
     }
     line.exitWith(leader == null ? NEGATIVE : 0);
@@ -195,7 +194,7 @@ record ClientVerbs(ScenarioCluster cluster) {
     return "%-4s%-15s%-6s%-8s%-9s%-6s%-7s%s".formatted(cells).stripTrailing();
   }
 
-  private void log(Request request) throws ClusterException {
+  private void log(Request request) {
     for (ScriptedWorld.Line entry : cluster.world().log(cluster.node(request.after("dump")))) {
       String content =
           entry.damaged()
@@ -209,7 +208,7 @@ record ClientVerbs(ScenarioCluster cluster) {
     }
   }
 
-  private void transfer(Request request) throws ClusterException {
+  private void transfer(Request request) {
     NodeId target = cluster.node(request.after("transfer"));
     cluster.node("leader"); // Waits for one.
     ScriptedWorld world = cluster.world();
@@ -218,10 +217,10 @@ record ClientVerbs(ScenarioCluster cluster) {
       throw ClusterException.unavailable(
           "node " + target + " did not take over in time", "try again");
     }
-    request.line.print(target + " leads term " + world.state(target).term());
+    request.line.print(target + " leads term " + world.picture(target).term());
   }
 
-  private void member(Request request) throws ClusterException {
+  private void member(Request request) {
     List<String> words = request.words;
     NodeId asked = request.at;
     if (!words.equals(List.of("ls"))) {

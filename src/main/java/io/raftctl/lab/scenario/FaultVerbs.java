@@ -2,7 +2,7 @@ package io.raftctl.lab.scenario;
 
 import static io.raftctl.lab.script.Verb.Kind.OTHER;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.script.ClusterVerbs;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
@@ -27,10 +27,10 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
     return verbs;
   }
 
-  private void rot(Line line) throws ClusterException {
+  private void rot(Line line) {
     long index = line.index(1);
     NodeId node = cluster.node(line.words(2, 2).getFirst());
-    if (cluster.state(node.value()).role() != null) {
+    if (!cluster.state(node.value()).isDown()) {
       throw ClusterException.negative("node " + node + " is running", "kill it first");
     }
     if (!cluster.world().rot(node, index)) {
@@ -41,21 +41,21 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
   }
 
   /// With a time alone, the line is the setting for all links.
-  private void delay(Line line) throws ClusterException {
+  private void delay(Line line) {
     if (line.words().size() == 1) {
       setup.set(line);
     } else {
-      ClusterVerbs.DELAY.body().run(line);
+      ClusterVerbs.DELAY.body().accept(line);
     }
   }
 
-  private void settle(Line line) throws ClusterException {
+  private void settle(Line line) {
     line.require(line.words().isEmpty());
     cluster.world().settle();
     line.print("settled");
   }
 
-  private void perform(Line line) throws ClusterException {
+  private void perform(Line line) {
     Action action = read(line);
     List<NodeId> named = new ArrayList<>(action.nodes());
     if (action instanceof Action.Change change) {
@@ -72,7 +72,7 @@ record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
     line.print(action.line());
   }
 
-  private Action read(Line line) throws ClusterException {
+  private Action read(Line line) {
     List<String> words = new ArrayList<>(List.of(line.verb()));
     for (String word : line.words()) {
       boolean isRole = word.equals("leader") || word.equals("follower");

@@ -1,8 +1,8 @@
 package io.raftctl.lab.scenario;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.script.Cluster;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.Nearest;
@@ -14,6 +14,7 @@ import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.LinkCut;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.raft.NodeId;
@@ -24,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -131,9 +133,11 @@ public final class ScenarioCluster implements Cluster {
   }
 
   @Override
-  public synchronized Interpreter.Result run(Work line) throws ClusterException {
+  public synchronized Interpreter.Result run(Supplier<Interpreter.Result> line) {
     try {
-      return line.run();
+      return line.get();
+    } catch (ClusterException failureOfTheLine) {
+      throw failureOfTheLine;
     } catch (RuntimeException | AssertionError e) {
       broken = true;
       if (hasDeviated()) {
@@ -181,7 +185,7 @@ public final class ScenarioCluster implements Cluster {
   }
 
   /// The node that a word names.
-  NodeId node(String word) throws ClusterException {
+  NodeId node(String word) {
     return new NodeId(selectOne(word));
   }
 
@@ -189,24 +193,19 @@ public final class ScenarioCluster implements Cluster {
     return ids.stream().map(NodeId::new).toList();
   }
 
-  ScriptedWorld.NodeSummary state(String id) {
-    return world().state(new NodeId(id));
-  }
-
-  @Override
-  public boolean kill(String id) {
-    return world().perform(new Action.Kill(new NodeId(id)));
+  NodePicture state(String id) {
+    return world().picture(new NodeId(id));
   }
 
   /// A simulated node has no graceful stop.
   @Override
-  public boolean stop(String id) {
-    return kill(id);
-  }
-
-  @Override
-  public boolean start(String id) {
-    return world().perform(new Action.Start(new NodeId(id)));
+  public boolean change(String id, Change change) {
+    NodeId node = new NodeId(id);
+    return switch (change) {
+      case KILL, STOP -> world().perform(new Action.Kill(node));
+      case START -> world().perform(new Action.Start(node));
+      case RESUME -> world().resume(node);
+    };
   }
 
   @Override
@@ -214,11 +213,6 @@ public final class ScenarioCluster implements Cluster {
     return time == null
         ? world().pause(new NodeId(id))
         : world().perform(new Action.Pause(new NodeId(id), micros(time)));
-  }
-
-  @Override
-  public boolean resume(String id) {
-    return world().resume(new NodeId(id));
   }
 
   @Override
@@ -258,13 +252,13 @@ public final class ScenarioCluster implements Cluster {
   }
 
   @Override
-  public String add(@Nullable String id) throws ClusterException {
+  public String add(@Nullable String id) {
     Configuration members = world().members(node("leader"));
     NodeId added = id == null ? spare(members) : node(id);
     if (members.contains(added)) {
       throw ClusterException.negative("node " + added + " is already a member", "");
     }
-    start(added.value());
+    change(added.value(), Change.START);
     ClientVerbs.requireSuccess(world().add(added, micros(CHANGE_TIMEOUT)));
     if (!world().passUntil(() -> votes(added), micros(CHANGE_TIMEOUT))) {
       throw ClusterException.negative(
@@ -273,7 +267,7 @@ public final class ScenarioCluster implements Cluster {
     return added.value();
   }
 
-  private NodeId spare(Configuration members) throws ClusterException {
+  private NodeId spare(Configuration members) {
     return world().nodes().stream()
         .filter(id -> !members.contains(id) && !members.removed().contains(id))
         .findFirst()
@@ -287,9 +281,9 @@ public final class ScenarioCluster implements Cluster {
   }
 
   @Override
-  public void remove(List<String> ids) throws ClusterException {
+  public void remove(List<String> ids) {
     ClientVerbs.requireSuccess(world().remove(nodeIds(ids), null, micros(CHANGE_TIMEOUT)));
-    ids.forEach(this::kill);
+    ids.forEach(id -> change(id, Change.KILL));
   }
 
   @Override
@@ -311,14 +305,14 @@ public final class ScenarioCluster implements Cluster {
   /// Also known for a node that is paused or not a member.
   @Override
   public long lastIndex(String id, Observation view) {
-    return state(id).lastIndex();
+    return state(id).status().lastIndex();
   }
 
   /// A node with a damaged entry has not reached the goal.
   @Override
   public boolean hasReached(Convergence goal, Observation view) {
     return goal.reached(view, List.of())
-        && view.answers().stream().allMatch(node -> state(node.id()).damage().isEmpty());
+        && view.answers().stream().allMatch(node -> !state(node.id()).status().damage().any());
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.raftctl.lab.scenario;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.config.WorldConfig;
@@ -44,7 +44,7 @@ final class ScenarioSetup {
     return WorldText.world(values);
   }
 
-  void set(Line line) throws ClusterException {
+  void set(Line line) {
     String word = line.verb();
     if (closed) {
       throw ClusterException.usage(
@@ -69,7 +69,7 @@ final class ScenarioSetup {
     }
   }
 
-  private static long seed(String text) throws ClusterException {
+  private static long seed(String text) {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {

@@ -1,10 +1,10 @@
 package io.raftctl.lab.scenario;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Table;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.ScriptedWorld.NodeSummary;
 import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
@@ -48,27 +48,27 @@ final class StudentVerbs {
   }
 
   /// Lets time pass until the nodes have reacted, but not until their messages arrive.
-  private void timeout(Line line) throws ClusterException {
+  private void timeout(Line line) {
     List<String> ids = cluster.select(line.words(1, Integer.MAX_VALUE));
     for (String id : ids) {
-      NodeSummary node = cluster.state(id);
+      NodePicture node = cluster.state(id);
       boolean leads = node.actsAs(NodeRole.LEADER);
-      if (leads || node.role() == null || node.isPaused()) {
+      if (leads || !node.actsAs(node.status().role())) {
         throw ClusterException.negative(
             "node %s has no election timeout: it is %s%s"
-                .formatted(id, leads ? "the " : "", node.roleText()),
+                .formatted(id, leads ? "the " : "", node.role()),
             "");
       }
     }
     ScriptedWorld world = cluster.world();
     world.timeOut(ScenarioCluster.nodeIds(ids), STEP_MICROS);
     for (String id : ids) {
-      NodeSummary now = cluster.state(id);
-      line.print("node %s is a %s in term %d".formatted(id, now.roleText(), now.term()));
+      NodePicture now = cluster.state(id);
+      line.print("node %s is a %s in term %d".formatted(id, now.role(), now.term()));
     }
   }
 
-  private void send(Line line) throws ClusterException {
+  private void send(Line line) {
     List<String> words = line.words(3, 5);
     line.require(SENT.contains(words.get(1)));
     AtomicReference<Answer> answer = new AtomicReference<>();
@@ -80,7 +80,7 @@ final class StudentVerbs {
     }
   }
 
-  private void answer(Line line) throws ClusterException {
+  private void answer(Line line) {
     line.require(line.words().isEmpty());
     AtomicReference<Answer> answer = sent;
     if (answer == null) {
@@ -98,7 +98,7 @@ final class StudentVerbs {
     }
   }
 
-  private static void requireSuccess(Answer refusal, NodeId node) throws ClusterException {
+  private static void requireSuccess(Answer refusal, NodeId node) {
     if (refusal instanceof Answer.NotLeader) {
       throw ClusterException.unavailable("node " + node + " does not lead", "");
     }
@@ -106,40 +106,29 @@ final class StudentVerbs {
   }
 
   /// An entry stands in square brackets if its node knows that it is committed.
-  private void show(Line line) throws ClusterException {
+  private void show(Line line) {
     line.require(line.words().isEmpty());
     List<NodePicture> nodes =
         cluster.world().begun().stream().map(cluster.world()::picture).toList();
     long last = nodes.stream().mapToLong(NodePicture::lastIndex).max().orElse(0);
     long first = Math.max(1, last - ENTRIES_SHOWN + 1);
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(new ArrayList<>(List.of("node", "role", "term", "vote")));
-    LongStream.rangeClosed(first, last).forEach(at -> rows.getFirst().add("entry " + at));
+    Stream<String> entries = LongStream.rangeClosed(first, last).mapToObj(at -> "entry " + at);
+    Table table =
+        new Table(Stream.concat(Stream.of("node", "role", "term", "vote"), entries).toArray());
     for (NodePicture node : nodes) {
-      List<String> row = new ArrayList<>();
-      Stream.of(node.id(), node.role(), node.term(), Objects.toString(node.vote(), "-"))
-          .forEach(cell -> row.add(cell.toString()));
+      String vote = Objects.toString(node.vote(), "-");
+      List<Object> row = new ArrayList<>(List.of(node.id(), node.role(), node.term(), vote));
       LongStream.rangeClosed(first, last).forEach(at -> row.add(node.entry(at)));
       if (node.lastIndex() > 0 && node.lastIndex() < first) {
         row.set(4, "(log ends at " + node.lastIndex() + ")");
       }
-      rows.add(row);
+      table.row(row.toArray());
     }
-    rows.forEach(row -> line.print(aligned(row, rows)));
+    line.print(table.toString());
     String cut = cutLinks(cluster.world());
     if (!cut.isEmpty()) {
       line.print("cut links: " + cut);
     }
-  }
-
-  private static String aligned(List<String> row, List<List<String>> rows) {
-    StringBuilder text = new StringBuilder();
-    for (int column = 0; column < row.size(); column++) {
-      int at = column;
-      int width = rows.stream().mapToInt(it -> it.get(at).length()).max().orElse(0);
-      text.append(row.get(at)).append(" ".repeat(width + 2 - row.get(at).length()));
-    }
-    return text.toString().stripTrailing();
   }
 
   /// `1-2` is cut in both directions, `1>2` in one.

@@ -1,8 +1,9 @@
 package io.raftctl.lab.script;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
+import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
 import java.time.Duration;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster on which lines run: node processes, or simulated nodes.
@@ -17,9 +19,13 @@ import org.jspecify.annotations.Nullable;
 /// Nodes are named by their ids. An action on one node returns false if the node is in the wrong
 /// state for it. One thread runs the lines; any thread may call [#observe].
 public interface Cluster extends NodeSelector {
-  /// The effect of a line.
-  interface Work {
-    Interpreter.Result run() throws ClusterException;
+
+  /// A change of the process of a node.
+  enum Change {
+    KILL,
+    STOP,
+    START,
+    RESUME
   }
 
   /// The result of a jump of a clock.
@@ -45,7 +51,7 @@ public interface Cluster extends NodeSelector {
   ClusterException unknownVerb(String word, Collection<String> known);
 
   /// Runs one line.
-  Interpreter.Result run(Work line) throws ClusterException;
+  Interpreter.Result run(Supplier<Interpreter.Result> line);
 
   /// Whether a failure has left the cluster unusable, so that the session must end.
   default boolean isBroken() {
@@ -53,7 +59,7 @@ public interface Cluster extends NodeSelector {
   }
 
   /// The same cluster, on which kills, stops, pauses, cuts and delays end after this time.
-  default Cluster lasting(Duration time) throws ClusterException {
+  default Cluster lasting(Duration time) {
     throw ClusterException.usage(
         "--for works on real clusters only", "end the fault with a later line, after 'sleep'");
   }
@@ -63,43 +69,39 @@ public interface Cluster extends NodeSelector {
     return false;
   }
 
-  boolean kill(String id) throws ClusterException;
+  boolean change(String id, Change change);
 
-  boolean stop(String id) throws ClusterException;
-
-  boolean start(String id) throws ClusterException;
-
-  /// @param time the length of the pause; null if it lasts until [#resume]
-  boolean pause(String id, @Nullable Duration time) throws ClusterException;
-
-  boolean resume(String id) throws ClusterException;
+  /// @param time the length of the pause; null if it lasts until [Change#RESUME]
+  boolean pause(String id, @Nullable Duration time);
 
   /// Whether clocks can jump by more than a day at once.
-  boolean allowsLongJumps();
+  default boolean allowsLongJumps() {
+    return false;
+  }
 
-  Jump jumpClock(String id, Duration by) throws ClusterException;
+  Jump jumpClock(String id, Duration by);
 
   /// Cuts all links between nodes of different sides, and heals all others.
-  void partition(List<List<String>> sides) throws ClusterException;
+  void partition(List<List<String>> sides);
 
   /// Cuts the links from each sender to each receiver, in addition to earlier cuts.
-  void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException;
+  void cut(List<String> from, List<String> to, boolean bothWays);
 
   /// Delays the messages that a node sends; zero ends the delay.
-  boolean delay(String id, Duration by) throws ClusterException;
+  boolean delay(String id, Duration by);
 
   /// Ends all cuts and delays.
-  void heal() throws ClusterException;
+  void heal();
 
   /// Starts a node and waits until it votes. Returns its id, with its address if users can reach
   /// it.
   ///
   /// @param id null for the next free id
-  String add(@Nullable String id) throws ClusterException;
+  String add(@Nullable String id);
 
-  void remove(List<String> ids) throws ClusterException;
+  void remove(List<String> ids);
 
-  void sleep(Duration time) throws ClusterException;
+  void sleep(Duration time);
 
   /// A time limit at the speed of this cluster.
   default Duration stretched(Duration usual) {
@@ -109,18 +111,25 @@ public interface Cluster extends NodeSelector {
   Observation observe();
 
   /// Lets time pass until `wanted` is true or the time is over. Returns the last observation.
-  Observation await(Predicate<Observation> wanted, Duration timeout) throws ClusterException;
+  Observation await(Predicate<Observation> wanted, Duration timeout);
 
   /// The index of the last entry of a node; 0 if it is unknown.
-  long lastIndex(String id, Observation view);
+  default long lastIndex(String id, Observation view) {
+    return view.node(id).map(NodeReport::lastIndex).orElse(0L);
+  }
 
   /// Whether all running members have reached the goal.
   boolean hasReached(Convergence goal, Observation view);
 
-  WaitFailures waitFailures();
+  default WaitFailures waitFailures() {
+    return new WaitFailures(
+        "no majority of the nodes is running and connected",
+        "the running nodes did not agree",
+        "status shows the lag of each node; nodes behind a cut link cannot catch up");
+  }
 
   @Override
-  default Optional<String> leaderId() throws ClusterException {
+  default Optional<String> leaderId() {
     return await(view -> view.leader().isPresent(), stretched(LEADER_WAIT))
         .leader()
         .map(Observation.Leader::id)

@@ -1,6 +1,5 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -8,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// contains no code for HTTP or HTML.
 public interface ClusterPages {
   /// Opens the live page in a browser, and returns a line for the user.
-  String open() throws ClusterException;
+  String open();
 
   /// Writes the last events as a page, and returns a line for the user.
   ///
   /// @param last the period before now that the page shows; null for all known events
-  String save(String file, @Nullable Duration last) throws ClusterException;
+  String save(String file, @Nullable Duration last);
 }

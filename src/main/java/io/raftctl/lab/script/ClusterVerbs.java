@@ -2,16 +2,18 @@ package io.raftctl.lab.script;
 
 import static io.raftctl.lab.script.Verb.Kind.NODES;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.FaultLimits;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeSelector;
 import io.raftctl.lab.cluster.MachineFaultsClient;
+import io.raftctl.lab.script.Cluster.Change;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /// The verbs that work on every [Cluster]: they act on nodes, links and clocks, or wait.
 public final class ClusterVerbs {
@@ -20,17 +22,15 @@ public final class ClusterVerbs {
 
   static final List<Verb> ALL =
       List.of(
-          timed(onEach("kill", "Kill nodes, as a crash would", "killed", "is down", Cluster::kill)),
-          timed(onEach("stop", "Stop nodes gracefully", "stopped", "is down", Cluster::stop)),
+          timed(onEach("kill", "Kill nodes, as a crash would", "killed", "is down", Change.KILL)),
+          timed(onEach("stop", "Stop nodes gracefully", "stopped", "is down", Change.STOP)),
           onEach(
-              "start",
-              "Start nodes that are down",
-              "started",
-              "is already running",
-              Cluster::start),
-          onEach(
-              "restart", "Stop nodes and start them again", "restarted", "", ClusterVerbs::restart),
-          onEach("resume", "End a pause", "resumed", "is not paused", Cluster::resume),
+              "start", "Start nodes that are down", "started", "is already running", Change.START),
+          NODES.verb(
+              "restart NODE…",
+              "Stop nodes and start them again",
+              line -> each(line, line.words(), "restarted", "", ClusterVerbs::restart)),
+          onEach("resume", "End a pause", "resumed", "is not paused", Change.RESUME),
           timed(
               NODES.verb(
                   "pause NODE…", "Freeze nodes; their connections stay open", ClusterVerbs::pause)),
@@ -69,11 +69,6 @@ public final class ClusterVerbs {
   private static final Duration WAIT_DEFAULT = Duration.ofSeconds(10);
   private static final String STATUS_HINT = "status shows the state of the nodes";
 
-  private interface Action {
-    /// Returns false if the node was in the wrong state.
-    boolean on(Cluster cluster, String id) throws ClusterException;
-  }
-
   private ClusterVerbs() {}
 
   /// The same verb with the option `--for TIME`.
@@ -84,24 +79,28 @@ public final class ClusterVerbs {
         fault.description(),
         line -> {
           line.takeTime();
-          fault.body().run(line);
+          fault.body().accept(line);
         });
   }
 
   private static Verb onEach(
-      String name, String description, String done, String otherwise, Action action) {
+      String name, String description, String done, String otherwise, Change change) {
+    BiPredicate<Cluster, String> action = (cluster, id) -> cluster.change(id, change);
     return NODES.verb(
         name + " NODE…", description, line -> each(line, line.words(), done, otherwise, action));
   }
 
-  /// `all` skips nodes in the wrong state. A node that is named must be in the right one.
+  /// The action returns false for a node in the wrong state. Only `all` skips such a node.
   private static void each(
-      Line line, List<String> nodes, String done, String otherwise, Action action)
-      throws ClusterException {
+      Line line,
+      List<String> nodes,
+      String done,
+      String otherwise,
+      BiPredicate<Cluster, String> action) {
     line.require(!nodes.isEmpty());
     for (String id : line.cluster.select(nodes)) {
       requireNoInterrupt("node " + id + " was " + done, "");
-      if (action.on(line.cluster, id)) {
+      if (action.test(line.cluster, id)) {
         line.print(done + " " + id, id);
       } else if (!nodes.contains(NodeSelector.ALL)) {
         throw ClusterException.negative("node " + id + " " + otherwise, "");
@@ -109,21 +108,21 @@ public final class ClusterVerbs {
     }
   }
 
-  private static boolean restart(Cluster cluster, String id) throws ClusterException {
-    cluster.stop(id);
+  private static boolean restart(Cluster cluster, String id) {
+    cluster.change(id, Change.STOP);
     requireNoInterrupt("node " + id + " was started again", "run 'start " + id + "' to start it");
-    return cluster.start(id);
+    return cluster.change(id, Change.START);
   }
 
   /// Ends the command if Ctrl-C was pressed. The stop of a node ignores the interrupt.
-  private static void requireNoInterrupt(String next, String hint) throws ClusterException {
+  private static void requireNoInterrupt(String next, String hint) {
     if (Thread.currentThread().isInterrupted()) {
       throw ClusterException.unavailable("interrupted before " + next, hint);
     }
   }
 
   /// If the last word is a number with a unit, the nodes resume after this time.
-  private static void pause(Line line) throws ClusterException {
+  private static void pause(Line line) {
     List<String> words = line.words();
     boolean timed =
         words.size() > 1
@@ -134,7 +133,7 @@ public final class ClusterVerbs {
     each(line, nodes, "paused", "is not running", (cluster, id) -> cluster.pause(id, time));
   }
 
-  private static void partition(Line line) throws ClusterException {
+  private static void partition(Line line) {
     Cluster cluster = line.cluster;
     List<List<String>> sides =
         PartitionSides.of(line.words(), cluster.ids(), word -> cluster.select(List.of(word)));
@@ -144,7 +143,7 @@ public final class ClusterVerbs {
   }
 
   /// Accepts `cut 1 2` and `cut 1 > 2`, and the same for groups: `cut 1 2 | 3` and `cut 1 2 > 3`.
-  private static void cut(Line line) throws ClusterException {
+  private static void cut(Line line) {
     List<String> words = line.words();
     boolean pair = words.size() == 2;
     boolean oneWay = words.contains(">");
@@ -166,7 +165,7 @@ public final class ClusterVerbs {
     line.print("cut " + String.join(" ", from) + between + String.join(" ", to));
   }
 
-  private static void delay(Line line) throws ClusterException {
+  private static void delay(Line line) {
     List<String> words = line.words(2, Integer.MAX_VALUE);
     // `delay 1 2` without its time must not delay node 1 by two seconds.
     line.require(!words.getLast().matches("[1-9][0-9]*"));
@@ -188,14 +187,14 @@ public final class ClusterVerbs {
     line.data.put("delayMillis", by.toMillis());
   }
 
-  private static void heal(Line line) throws ClusterException {
+  private static void heal(Line line) {
     line.require(line.words().isEmpty());
     line.cluster.heal();
     line.data.put("healed", true);
     line.print("healed");
   }
 
-  private static void clock(Line line) throws ClusterException {
+  private static void clock(Line line) {
     List<String> words = line.words(2, Integer.MAX_VALUE);
     Duration by = Times.of(words.getLast());
     if (by.compareTo(MachineFaultsClient.JUMP_MAX) > 0 && !line.cluster.allowsLongJumps()) {
@@ -218,22 +217,22 @@ public final class ClusterVerbs {
     }
   }
 
-  private static void sleep(Line line) throws ClusterException {
+  private static void sleep(Line line) {
     line.cluster.sleep(Times.of(line.words(1, 1).getFirst()));
   }
 
-  private static void add(Line line) throws ClusterException {
+  private static void add(Line line) {
     List<String> id = line.words(0, 1);
     line.print("added " + line.cluster.add(id.isEmpty() ? null : id.getFirst()));
   }
 
-  private static void remove(Line line) throws ClusterException {
+  private static void remove(Line line) {
     List<String> leaving = line.cluster.select(line.words(1, Integer.MAX_VALUE));
     line.cluster.remove(leaving);
     leaving.forEach(id -> line.print("removed " + id));
   }
 
-  private static void await(Line line) throws ClusterException {
+  private static void await(Line line) {
     List<String> words = line.words(1, 4);
     line.require(CONDITIONS.contains(words.getFirst()));
     switch (words.getFirst()) {
@@ -245,7 +244,7 @@ public final class ClusterVerbs {
   }
 
   /// The optional time that follows the words of a condition.
-  private static Duration timeout(Line line, int conditionWords) throws ClusterException {
+  private static Duration timeout(Line line, int conditionWords) {
     List<String> words = line.words(conditionWords, conditionWords + 1);
     return words.size() > conditionWords
         ? Times.of(words.getLast())
@@ -253,7 +252,7 @@ public final class ClusterVerbs {
   }
 
   /// @param id the node that is to lead; empty for any node
-  private static void awaitLeader(Line line, Duration timeout, String id) throws ClusterException {
+  private static void awaitLeader(Line line, Duration timeout, String id) {
     Observation view = line.cluster.await(it -> leader(it, id).isPresent(), timeout);
     String failure = id.isEmpty() ? "no leader" : "node " + id + " did not become the leader";
     String hint =
@@ -266,7 +265,7 @@ public final class ClusterVerbs {
     return view.leader().filter(leader -> id.isEmpty() || leader.id().equals(id));
   }
 
-  private static void awaitLog(Line line, Duration timeout, long index) throws ClusterException {
+  private static void awaitLog(Line line, Duration timeout, long index) {
     Cluster cluster = line.cluster;
     String id = cluster.selectOne(line.words().get(1));
     Observation view = cluster.await(it -> cluster.lastIndex(id, it) >= index, timeout);
@@ -277,7 +276,7 @@ public final class ClusterVerbs {
     line.print("the log of " + id + " reaches " + last);
   }
 
-  private static void awaitConverged(Line line, Duration timeout) throws ClusterException {
+  private static void awaitConverged(Line line, Duration timeout) {
     Cluster cluster = line.cluster;
     Convergence goal = new Convergence();
     if (!cluster.hasReached(goal, cluster.await(it -> cluster.hasReached(goal, it), timeout))) {

@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public interface CommandLine {
   int run(List<String> words, List<String> endpoints, int slow, @Nullable TlsIdentity certificates);
 
   /// Refuses a command whose options or arguments cannot be parsed. It does not run it.
-  void check(List<String> words) throws ClusterException;
+  void check(List<String> words);
 
   /// Reports a failure to the user as all commands do, and returns its exit code.
   int report(ClusterException failure);

@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,13 +17,13 @@ final class CommandWords {
   }
 
   /// The words of the line; none if it is empty or a comment.
-  static List<String> of(String line) throws ClusterException {
+  static List<String> of(String line) {
     CommandWords words = new CommandWords(line);
     words.readAll();
     return List.copyOf(words.words);
   }
 
-  private void readAll() throws ClusterException {
+  private void readAll() {
     while (true) {
       while (position < line.length() && Character.isWhitespace(line.charAt(position))) {
         position++;
@@ -35,7 +35,7 @@ final class CommandWords {
     }
   }
 
-  private String word() throws ClusterException {
+  private String word() {
     StringBuilder word = new StringBuilder();
     while (position < line.length() && !Character.isWhitespace(line.charAt(position))) {
       char c = line.charAt(position++);
@@ -49,7 +49,7 @@ final class CommandWords {
     return word.toString();
   }
 
-  private void singleQuoted(StringBuilder word) throws ClusterException {
+  private void singleQuoted(StringBuilder word) {
     int end = line.indexOf('\'', position);
     if (end < 0) {
       throw unclosed('\'');
@@ -58,7 +58,7 @@ final class CommandWords {
     position = end + 1;
   }
 
-  private void doubleQuoted(StringBuilder word) throws ClusterException {
+  private void doubleQuoted(StringBuilder word) {
     while (position < line.length()) {
       char c = line.charAt(position++);
       if (c == '"') {
@@ -71,7 +71,7 @@ final class CommandWords {
     throw unclosed('"');
   }
 
-  private char escaped() throws ClusterException {
+  private char escaped() {
     if (position == line.length()) {
       throw ClusterException.usage(
           "a line cannot end with a backslash", "write \\\\ for a backslash");

@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.List;
 
 /// An expectation of a script about the previous line: `expect exit 4`, `expect OK`, `expect not
@@ -17,7 +17,7 @@ public sealed interface Expectation {
   String WORD = "expect";
 
   /// @param words the words of the line, which begin with [#WORD]
-  static Expectation of(List<String> words) throws ClusterException {
+  static Expectation of(List<String> words) {
     if (words.size() == 3 && words.get(1).equals("exit") && words.get(2).matches("[0-9]{1,3}")) {
       return new Exit(Integer.parseInt(words.get(2)));
     }

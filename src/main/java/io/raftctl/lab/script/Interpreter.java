@@ -2,7 +2,7 @@ package io.raftctl.lab.script;
 
 import static io.raftctl.lab.script.Verb.Kind.OTHER;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.script.Verb.Kind;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class Interpreter {
     }
   }
 
-  private Result run(List<String> words) throws ClusterException {
+  private Result run(List<String> words) {
     Verb verb = verb(words.getFirst());
     boolean asksForHelp = words.contains("--help") || words.contains("-h");
     return verb.kind() == Kind.NODES && asksForHelp
@@ -77,14 +77,13 @@ public final class Interpreter {
         : run(verb, words.subList(1, words.size()), null);
   }
 
-  private Result run(Verb verb, List<String> arguments, @Nullable String at)
-      throws ClusterException {
+  private Result run(Verb verb, List<String> arguments, @Nullable String at) {
     Line line = new Line(cluster, out, verb, arguments, at);
-    verb.body().run(line);
+    verb.body().accept(line);
     return line.result;
   }
 
-  private Verb verb(String name) throws ClusterException {
+  private Verb verb(String name) {
     return verbs.stream()
         .filter(verb -> verb.name().equals(name))
         .findFirst()
@@ -92,7 +91,7 @@ public final class Interpreter {
   }
 
   /// Runs a command that knows only one node, which may name the leader.
-  private void at(Line line) throws ClusterException {
+  private void at(Line line) {
     List<String> words = line.words();
     if (words.size() < 2) {
       throw ClusterException.usage("usage: at NODE COMMAND…", AT_EXAMPLE);
@@ -105,7 +104,7 @@ public final class Interpreter {
     line.result = run(verb, words.subList(2, words.size()), node);
   }
 
-  private void help(Line line) throws ClusterException {
+  private void help(Line line) {
     if (!line.words().isEmpty()) {
       line.result = explain(verb(line.words().getFirst()));
       return;
@@ -124,7 +123,7 @@ public final class Interpreter {
     }
   }
 
-  private Result explain(Verb verb) throws ClusterException {
+  private Result explain(Verb verb) {
     if (verb.kind() == Kind.RAFTCTL) {
       return run(verb, List.of("--help"), null);
     }

@@ -2,8 +2,8 @@ package io.raftctl.lab.script;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.FaultLimits;
-import io.raftctl.client.ClusterException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class Line {
   }
 
   /// The words after the verb, if their number is within these limits.
-  public List<String> words(int least, int most) throws ClusterException {
+  public List<String> words(int least, int most) {
     require(least <= words.size() && words.size() <= most);
     return words;
   }
@@ -57,7 +57,7 @@ public final class Line {
   }
 
   /// Fails with the usage of the verb unless its arguments are valid.
-  public void require(boolean valid) throws ClusterException {
+  public void require(boolean valid) {
     if (!valid) {
       throw ClusterException.usage(
           "usage: " + verb.usage(),
@@ -66,7 +66,7 @@ public final class Line {
   }
 
   /// The argument at this position as the index of an entry.
-  public long index(int position) throws ClusterException {
+  public long index(int position) {
     require(position < words.size() && words.get(position).matches("[0-9]{1,9}"));
     return Long.parseLong(words.get(position));
   }
@@ -83,7 +83,7 @@ public final class Line {
   }
 
   /// Takes `--for TIME` out of the words of a fault, if it is there.
-  void takeTime() throws ClusterException {
+  void takeTime() {
     List<String> rest = new ArrayList<>();
     words.forEach(
         word ->

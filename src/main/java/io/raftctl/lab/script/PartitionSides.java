@@ -1,21 +1,17 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// The sides of a partition, as in `partition 1 2 | 3`.
 final class PartitionSides {
   private PartitionSides() {}
 
-  /// Resolves a word to the ids of nodes.
-  interface Resolver {
-    List<String> ids(String word) throws ClusterException;
-  }
-
   /// The sides that the words name. All nodes that are not named form another side.
-  static List<List<String>> of(List<String> words, List<String> allIds, Resolver resolver)
-      throws ClusterException {
+  static List<List<String>> of(
+      List<String> words, List<String> allIds, Function<String, List<String>> resolver) {
     List<List<String>> groups = new ArrayList<>();
     groups.add(new ArrayList<>());
     List<String> left = new ArrayList<>(allIds);
@@ -24,7 +20,7 @@ final class PartitionSides {
         groups.add(new ArrayList<>());
         continue;
       }
-      for (String id : resolver.ids(word)) {
+      for (String id : resolver.apply(word)) {
         if (!left.remove(id)) {
           throw allIds.contains(id)
               ? ClusterException.usage("node " + id + " is named twice", "name each node once")

@@ -2,12 +2,15 @@ package io.raftctl.lab.script;
 
 import static io.raftctl.lab.script.Verb.Kind.NODES;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
+import io.raftctl.lab.cluster.TimedFaults;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.store.CommandText;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A local cluster of node processes. It adds the commands of raftctl, and the verbs for its page.
@@ -64,19 +68,19 @@ public record ProcessCluster(
     return verbs;
   }
 
-  private void open(Line line) throws ClusterException {
+  private void open(Line line) {
     line.require(line.words().isEmpty());
     line.print(pages.open());
   }
 
-  private void save(Line line) throws ClusterException {
+  private void save(Line line) {
     List<String> words = line.words();
     boolean isLimited = words.size() == 3 && words.get(1).equals("last");
     line.require((words.size() == 1 || isLimited) && !words.getFirst().isEmpty());
     line.print(pages.save(words.getFirst(), isLimited ? Times.of(words.get(2)) : null));
   }
 
-  private void requireSize(Line line) throws ClusterException {
+  private void requireSize(Line line) {
     String needed = String.join(" ", line.words());
     if (!needed.matches("[1-9][0-9]*")) {
       throw ClusterException.usage("usage: nodes N", "for example: nodes 3");
@@ -88,7 +92,7 @@ public record ProcessCluster(
     }
   }
 
-  private void command(Line line) throws ClusterException {
+  private void command(Line line) {
     List<String> words = new ArrayList<>(line.words());
     words.addFirst(line.verb());
     String at = line.at();
@@ -117,12 +121,12 @@ public record ProcessCluster(
   }
 
   @Override
-  public Interpreter.Result run(Work line) throws ClusterException {
+  public Interpreter.Result run(Supplier<Interpreter.Result> line) {
     local.catchUp();
-    return line.run();
+    return line.get();
   }
 
-  private NodeProcess node(String id) throws ClusterException {
+  private NodeProcess node(String id) {
     // Another session may have removed it since it was selected.
     return local
         .node(id)
@@ -154,24 +158,19 @@ public record ProcessCluster(
   }
 
   @Override
-  public boolean kill(String id) throws ClusterException {
+  public boolean change(String id, Change change) {
     NodeProcess node = node(id);
-    return local.timedFaults().begin(node, NodeProcess.State.DOWN, lasts, () -> local.kill(node));
+    TimedFaults timed = local.timedFaults();
+    return switch (change) {
+      case KILL -> timed.begin(node, NodeProcess.State.DOWN, lasts, () -> local.kill(node));
+      case STOP -> timed.begin(node, NodeProcess.State.DOWN, lasts, () -> local.stop(node));
+      case START -> local.start(node);
+      case RESUME -> node.resume();
+    };
   }
 
   @Override
-  public boolean stop(String id) throws ClusterException {
-    NodeProcess node = node(id);
-    return local.timedFaults().begin(node, NodeProcess.State.DOWN, lasts, () -> local.stop(node));
-  }
-
-  @Override
-  public boolean start(String id) throws ClusterException {
-    return local.start(node(id));
-  }
-
-  @Override
-  public boolean pause(String id, @Nullable Duration time) throws ClusterException {
+  public boolean pause(String id, @Nullable Duration time) {
     NodeProcess node = node(id);
     return local
         .timedFaults()
@@ -179,17 +178,7 @@ public record ProcessCluster(
   }
 
   @Override
-  public boolean resume(String id) throws ClusterException {
-    return node(id).resume();
-  }
-
-  @Override
-  public boolean allowsLongJumps() {
-    return false;
-  }
-
-  @Override
-  public Jump jumpClock(String id, Duration by) throws ClusterException {
+  public Jump jumpClock(String id, Duration by) {
     NodeProcess node = node(id);
     if (!node.jumpClock(by)) {
       return Jump.NODE_IS_DOWN;
@@ -198,7 +187,7 @@ public record ProcessCluster(
   }
 
   @Override
-  public void partition(List<List<String>> sides) throws ClusterException {
+  public void partition(List<List<String>> sides) {
     if (lasts == null) {
       local.links().partition(sides);
     } else {
@@ -207,17 +196,17 @@ public record ProcessCluster(
   }
 
   @Override
-  public void cut(List<String> from, List<String> to, boolean bothWays) throws ClusterException {
+  public void cut(List<String> from, List<String> to, boolean bothWays) {
     local.links().cut(from, to, bothWays, lasts);
   }
 
   @Override
-  public boolean delay(String id, Duration by) throws ClusterException {
+  public boolean delay(String id, Duration by) {
     return local.links().delay(id, by, lasts);
   }
 
   @Override
-  public void heal() throws ClusterException {
+  public void heal() {
     local.links().heal();
     for (String id : ids()) {
       var _ = local.links().delay(id, Duration.ZERO, null);
@@ -225,23 +214,20 @@ public record ProcessCluster(
   }
 
   @Override
-  public String add(@Nullable String id) throws ClusterException {
+  public String add(@Nullable String id) {
     NodeProcess added = local.members().add(id);
     return added.id() + " at " + added.address();
   }
 
   @Override
-  public void remove(List<String> ids) throws ClusterException {
+  public void remove(List<String> ids) {
     local.members().remove(ids.stream().flatMap(id -> local.node(id).stream()).toList());
   }
 
   @Override
-  public void sleep(Duration time) throws ClusterException {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw ClusterException.local("interrupted", "");
+  public void sleep(Duration time) {
+    if (!ClusterClient.pause(time)) {
+      throw ClusterException.interrupted(ErrorCode.FAILED);
     }
   }
 
@@ -256,27 +242,13 @@ public record ProcessCluster(
   }
 
   @Override
-  public Observation await(Predicate<Observation> wanted, Duration timeout)
-      throws ClusterException {
+  public Observation await(Predicate<Observation> wanted, Duration timeout) {
     return local.await(wanted, timeout);
-  }
-
-  @Override
-  public long lastIndex(String id, Observation view) {
-    return view.node(id).map(NodeReport::lastIndex).orElse(0L);
   }
 
   @Override
   public boolean hasReached(Convergence goal, Observation view) {
     return goal.reached(view, local.running());
-  }
-
-  @Override
-  public WaitFailures waitFailures() {
-    return new WaitFailures(
-        "no majority of the nodes is running and connected",
-        "the running nodes did not agree",
-        "status shows the lag of each node; nodes behind a cut link cannot catch up");
   }
 
   @Override

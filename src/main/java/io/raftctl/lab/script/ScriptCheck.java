@@ -1,10 +1,10 @@
 package io.raftctl.lab.script;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Observation;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +39,7 @@ public final class ScriptCheck implements Cluster {
   /// @param nodes the number of nodes at the start
   /// @return whether the script has a command
   /// @throws ClusterException with the file, the line and the first mistake
-  public static boolean require(String text, String file, int nodes, CommandLine commandLine)
-      throws ClusterException {
+  public static boolean require(String text, String file, int nodes, CommandLine commandLine) {
     ScriptCheck cluster = new ScriptCheck(nodes, commandLine);
     PrintStream unread =
         new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
@@ -86,7 +86,7 @@ public final class ScriptCheck implements Cluster {
     return verbs;
   }
 
-  private void command(Line line) throws ClusterException {
+  private void command(Line line) {
     List<String> words = new ArrayList<>(line.words());
     words.addFirst(line.verb());
     commandLine.check(words);
@@ -125,8 +125,7 @@ public final class ScriptCheck implements Cluster {
 
   /// Ends a `wait`, whose arguments have been checked by now.
   @Override
-  public Observation await(Predicate<Observation> wanted, Duration timeout)
-      throws ClusterException {
+  public Observation await(Predicate<Observation> wanted, Duration timeout) {
     throw ClusterException.unavailable("no node runs", "");
   }
 
@@ -146,8 +145,8 @@ public final class ScriptCheck implements Cluster {
   }
 
   @Override
-  public Interpreter.Result run(Work line) throws ClusterException {
-    return line.run();
+  public Interpreter.Result run(Supplier<Interpreter.Result> line) {
+    return line.get();
   }
 
   @Override
@@ -156,17 +155,7 @@ public final class ScriptCheck implements Cluster {
   }
 
   @Override
-  public boolean kill(String id) {
-    return true;
-  }
-
-  @Override
-  public boolean stop(String id) {
-    return true;
-  }
-
-  @Override
-  public boolean start(String id) {
+  public boolean change(String id, Change change) {
     return true;
   }
 
@@ -176,18 +165,8 @@ public final class ScriptCheck implements Cluster {
   }
 
   @Override
-  public boolean resume(String id) {
-    return true;
-  }
-
-  @Override
   public boolean delay(String id, Duration by) {
     return true;
-  }
-
-  @Override
-  public boolean allowsLongJumps() {
-    return false;
   }
 
   @Override
@@ -211,17 +190,7 @@ public final class ScriptCheck implements Cluster {
   public void sleep(Duration time) {}
 
   @Override
-  public long lastIndex(String id, Observation view) {
-    return 0;
-  }
-
-  @Override
   public boolean hasReached(Convergence goal, Observation view) {
     return false;
-  }
-
-  @Override
-  public WaitFailures waitFailures() {
-    return new WaitFailures("", "", "");
   }
 }

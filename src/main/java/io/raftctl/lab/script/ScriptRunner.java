@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -176,7 +176,7 @@ public final class ScriptRunner {
   }
 
   /// Refuses a `repeat` without a number or a line, or with a line that cannot be repeated.
-  private static void refuseRepeat(Line line) throws ClusterException {
+  private static void refuseRepeat(Line line) {
     List<String> arguments = line.words();
     boolean cannotRun = arguments.size() > 1 && OWN.contains(arguments.get(1));
     throw ClusterException.usage(

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class ShellFaults {
       var _ =
           cluster.run(
               () -> {
-                verb.body().run(line);
+                verb.body().accept(line);
                 return line.result;
               });
     } catch (ClusterException e) {

@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -18,7 +18,7 @@ public final class Times {
   private Times() {}
 
   /// A time in a script, where a number without a unit means seconds.
-  public static Duration of(String text) throws ClusterException {
+  public static Duration of(String text) {
     Duration time =
         parse(text.matches("[0-9.]+") ? text + "s" : text)
             .orElseThrow(

@@ -1,6 +1,6 @@
 package io.raftctl.lab.script;
 
-import io.raftctl.client.ClusterException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The first word of a line, with its help and its effect.
@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /// @param usage the name and the arguments
 /// @param description one line without a full stop. It is computed on demand, because the
 ///   description of a command of raftctl loads the classes of that command
-public record Verb(Kind kind, String usage, Supplier<String> description, Body body) {
+public record Verb(Kind kind, String usage, Supplier<String> description, Consumer<Line> body) {
   /// The sections of the help, in their order.
   public enum Kind {
     NODES("Nodes and links:"),
@@ -26,14 +26,9 @@ public record Verb(Kind kind, String usage, Supplier<String> description, Body b
       this.heading = heading;
     }
 
-    public Verb verb(String usage, String description, Body body) {
+    public Verb verb(String usage, String description, Consumer<Line> body) {
       return new Verb(this, usage, () -> description, body);
     }
-  }
-
-  /// The effect of a verb.
-  public interface Body {
-    void run(Line line) throws ClusterException;
   }
 
   public String name() {

@@ -23,11 +23,11 @@ import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
-import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.role.NodeRole;
@@ -54,32 +54,6 @@ import org.jspecify.annotations.Nullable;
 /// All other faults come from the world's configuration. All rules are checked at every step, and a
 /// broken one ends the run with a violation.
 public final class ScriptedWorld {
-  /// The state of a node.
-  ///
-  /// @param role null if the node is down
-  /// @param damage the damaged entries in one line; empty if there are none
-  public record NodeSummary(
-      NodeId id,
-      @Nullable NodeRole role,
-      boolean isPaused,
-      long term,
-      @Nullable NodeId leader,
-      long commitIndex,
-      long appliedIndex,
-      long lastIndex,
-      long firstIndex,
-      long snapshotIndex,
-      String damage) {
-    /// Whether the node runs in this role, and is not paused.
-    public boolean actsAs(NodeRole wanted) {
-      return role == wanted && !isPaused;
-    }
-
-    /// The role, or `down`, or `paused`.
-    public String roleText() {
-      return role == null ? "down" : isPaused ? "paused" : role.text();
-    }
-  }
 
   /// An entry on a disk.
   ///
@@ -262,30 +236,8 @@ public final class ScriptedWorld {
     return true;
   }
 
-  public NodeSummary state(NodeId id) {
-    SimulatedNode node = cluster.node(id);
-    Raft raft = node.raft();
-    if (raft == null) {
-      return new NodeSummary(id, null, false, 0, null, 0, 0, 0, 0, 0, "");
-    }
-    return new NodeSummary(
-        id,
-        raft.role(),
-        node.isPaused(),
-        raft.term(),
-        raft.leader(),
-        raft.commitIndex(),
-        node.appliedIndex(),
-        raft.last().index(),
-        raft.firstIndex(),
-        raft.snapshotIndex(),
-        raft.damage().any() ? raft.damage().text() : "");
-  }
-
   public NodePicture picture(NodeId id) {
-    SimulatedNode node = cluster.node(id);
-    List<EntryId> stored = node.running() ? List.of() : log(id).stream().map(Line::id).toList();
-    return new NodePicture(node, cluster.safety(), stored);
+    return new NodePicture(cluster.node(id), () -> log(id).stream().map(Line::id).toList());
   }
 
   /// The directions that are cut, each as `FROM>TO`.
@@ -300,11 +252,13 @@ public final class ScriptedWorld {
 
   /// Ends the election timeouts of running nodes, and lets time pass until they have noticed it.
   public void timeOut(List<NodeId> nodes, long microsMax) {
-    List<NodeSummary> before = nodes.stream().map(this::state).toList();
+    List<NodeStatus> before = nodes.stream().map(id -> picture(id).status()).toList();
     long jump = 10 * cluster.config().core().electionMicros();
     nodes.forEach(node -> perform(new Action.Jump(node, jump)));
-    Predicate<NodeSummary> waits =
-        it -> it.term() == state(it.id()).term() && it.role() == state(it.id()).role();
+    Predicate<NodeStatus> waits =
+        it ->
+            it.term() == picture(it.id()).status().term()
+                && it.role() == picture(it.id()).status().role();
     passUntil(() -> before.stream().noneMatch(waits), microsMax);
   }
 
@@ -448,9 +402,9 @@ public final class ScriptedWorld {
   /// A commit index that a client may know: that of the node that it asks, if this node leads.
   private long known(@Nullable NodeId asked) {
     return Optional.ofNullable(asked)
-        .filter(id -> state(id).actsAs(NodeRole.LEADER))
+        .filter(id -> picture(id).actsAs(NodeRole.LEADER))
         .or(this::leader)
-        .map(id -> state(id).commitIndex())
+        .map(id -> picture(id).status().commitIndex())
         .orElse(0L);
   }
 

@@ -11,20 +11,18 @@ import java.util.List;
 /// A failed run. The message names the broken invariant, the step, the last events, and the command
 /// that repeats the run.
 public final class SimulationFailure extends RuntimeException {
-  private static final long serialVersionUID = 1;
-
   /// The last state of a node.
   ///
   /// @param state its state in one line
   /// @param events the last events at the node, oldest first
   public record Last(String node, String state, List<String> events) {}
 
-  private final transient Simulation.Report report;
+  private final Simulation.Report report;
   private final String violation;
   private final String replay;
-  private final transient List<String> lastLines;
-  private final transient List<Last> nodes;
-  private final transient Script script;
+  private final List<String> lastLines;
+  private final List<Last> nodes;
+  private final Script script;
 
   SimulationFailure(ScriptedWorld world, RunOptions options, Throwable cause) {
     super(cause);

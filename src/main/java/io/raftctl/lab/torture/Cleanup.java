@@ -1,10 +1,10 @@
 package io.raftctl.lab.torture;
 
+import io.raftctl.api.AtExit;
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ReadReply;
-import io.raftctl.lab.cluster.process.AtExit;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,20 +15,14 @@ import java.util.function.Supplier;
 final class Cleanup {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /// Ends all faults of the run.
-  @FunctionalInterface
-  interface Action {
-    void heal() throws ClusterException;
-  }
-
-  private final Action action;
+  private final Runnable action;
   private final Consumer<ClusterException> unhealed;
   private final AtExit atExit = new AtExit("heal", this::healAtExit);
   private volatile boolean ending;
   private volatile boolean keysKept;
 
   /// @param unhealed receives the failure to heal the cluster when this process is shut down
-  Cleanup(Action action, Consumer<ClusterException> unhealed) {
+  Cleanup(Runnable action, Consumer<ClusterException> unhealed) {
     this.action = action;
     this.unhealed = unhealed;
   }
@@ -48,12 +42,12 @@ final class Cleanup {
   }
 
   /// Heals the cluster at the end of the run, and deletes the keys with this prefix.
-  void finish(Supplier<Endpoints> endpoints, String prefix) throws ClusterException {
+  void finish(Supplier<Endpoints> endpoints, String prefix) {
     if (ending) {
       return; // The shutdown hook heals the cluster, and can no longer be removed.
     }
     try {
-      action.heal();
+      action.run();
     } finally {
       atExit.unset(); // After a signal during the healing, it heals again.
     }
@@ -76,7 +70,7 @@ final class Cleanup {
   private void healAtExit() {
     ending = true;
     try {
-      action.heal();
+      action.run();
     } catch (ClusterException e) {
       unhealed.accept(e);
     }

@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.torture.nemesis.Repeater;
@@ -29,7 +29,7 @@ public final class ExistingCluster extends LocalTarget {
   }
 
   @Override
-  public Evidence keep() throws ClusterException {
+  public Evidence keep() {
     cleanup.keepKeys();
     return super.keep();
   }
@@ -40,19 +40,19 @@ public final class ExistingCluster extends LocalTarget {
   }
 
   @Override
-  public void close() throws ClusterException {
+  public void close() {
     cleanup.finish(this::endpoints, prefix());
   }
 
   /// Restores all nodes and links. If a node cannot be restored, the others still are.
-  private void heal() throws ClusterException {
+  private void heal() {
     gate.close();
     ClusterException failure = null;
     for (NodeProcess node : cluster.nodes()) {
       try {
         restore(node);
       } catch (ClusterException e) {
-        failure = e.problem().code() == ErrorCode.INDETERMINATE ? unhealed("faults", e) : e;
+        failure = e.is(ErrorCode.INDETERMINATE) ? unhealed("faults", e) : e;
       }
     }
     try {
@@ -72,7 +72,7 @@ public final class ExistingCluster extends LocalTarget {
         "run 'heal' in 'raftctl local-cluster attach " + cluster.description().name() + "'");
   }
 
-  private void restore(NodeProcess node) throws ClusterException {
+  private void restore(NodeProcess node) {
     if (node.state() == NodeProcess.State.PAUSED) {
       node.resume();
     }

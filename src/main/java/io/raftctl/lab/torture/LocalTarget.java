@@ -1,7 +1,6 @@
 package io.raftctl.lab.torture;
 
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.torture.nemesis.Gate;
@@ -55,7 +54,7 @@ abstract class LocalTarget implements Target {
 
   /// Only this run uses the cluster, so all logs must become equal.
   @Override
-  public boolean awaitAgreement(Duration atMost, BooleanSupplier over) throws ClusterException {
+  public boolean awaitAgreement(Duration atMost, BooleanSupplier over) {
     List<String> nodes = cluster.ids();
     return cluster
         .await(view -> view.converged(nodes) || over.getAsBoolean(), atMost)
@@ -74,7 +73,7 @@ abstract class LocalTarget implements Target {
   }
 
   @Override
-  public Evidence keep() throws ClusterException {
+  public Evidence keep() {
     return Evidence.in(cluster.description().directory());
   }
 }

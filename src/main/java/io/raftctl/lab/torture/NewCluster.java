@@ -1,6 +1,5 @@
 package io.raftctl.lab.torture;
 
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 
 /// A cluster that was started for this run. It is deleted at the end, unless a round did not pass.
@@ -15,13 +14,13 @@ public final class NewCluster extends LocalTarget {
   }
 
   @Override
-  public Evidence keep() throws ClusterException {
+  public Evidence keep() {
     cluster.keep();
     return super.keep();
   }
 
   @Override
-  public void close() throws ClusterException {
+  public void close() {
     cluster.close();
   }
 }

@@ -3,11 +3,11 @@ package io.raftctl.lab.torture;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.lab.cluster.MachineFaultsClient;
@@ -41,7 +41,7 @@ final class RemoteCluster {
 
   /// Finds all members. An address from the user replaces the address that the cluster has for the
   /// same node, since the user knows which addresses this machine can reach.
-  static RemoteCluster find(Endpoints given) throws ClusterException {
+  static RemoteCluster find(Endpoints given) {
     NodeProbe probe = NodeProbe.far(given.credentials());
     Members members = new AdminClient(given, TIMEOUT).members();
     SortedMap<String, String> addresses = new TreeMap<>();
@@ -92,7 +92,7 @@ final class RemoteCluster {
 
   /// Refuses a cluster with a missing or unhealthy node or with an active fault. Otherwise the run
   /// could not tell its own faults from others.
-  void requireHealthy() throws ClusterException, InterruptedException {
+  void requireHealthy() throws InterruptedException {
     for (Members.Member member : members.members()) {
       requireHealthy(member.id());
     }
@@ -102,7 +102,7 @@ final class RemoteCluster {
     }
   }
 
-  private void requireHealthy(String id) throws ClusterException {
+  private void requireHealthy(String id) {
     String address = addresses.get(id);
     Optional<NodeReport> answer =
         address == null ? Optional.empty() : probe.status(address).filter(it -> it.id().equals(id));
@@ -133,7 +133,7 @@ final class RemoteCluster {
 
   /// Refuses a cluster whose nodes do not block links on request. The test is to unblock a link
   /// that is not blocked.
-  void requireFaults() throws ClusterException {
+  void requireFaults() {
     List<String> voters = voters();
     for (int i = 0; i < voters.size() && voters.size() > 1; i++) {
       String id = voters.get(i);
@@ -147,7 +147,7 @@ final class RemoteCluster {
   /// Clients for the machine faults of all voters, by node id.
   ///
   /// @param operators the nodes' ports for operators
-  SortedMap<String, MachineFaultsClient> machines(Endpoints operators) throws ClusterException {
+  SortedMap<String, MachineFaultsClient> machines(Endpoints operators) {
     SortedMap<String, MachineFaultsClient> machines = new TreeMap<>();
     for (Address endpoint : operators.all()) {
       String http = endpoint.toString();
@@ -170,7 +170,7 @@ final class RemoteCluster {
     return machines;
   }
 
-  private String idAt(String http) throws ClusterException {
+  private String idAt(String http) {
     JsonObject status;
     try {
       status = probe.at(http).operate("/status");

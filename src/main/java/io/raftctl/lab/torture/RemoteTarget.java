@@ -1,9 +1,9 @@
 package io.raftctl.lab.torture;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Convergence;
 import io.raftctl.api.Observation;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.lab.cluster.ClusterLinks;
@@ -73,7 +73,7 @@ public final class RemoteTarget implements Target {
   /// @throws ClusterException if the cluster is not healthy, or does not support the faults
   public static RemoteTarget connect(
       Location location, List<Fault> faults, String run, Consumer<ClusterException> unhealed)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     RemoteCluster cluster = RemoteCluster.find(location.nodes());
     cluster.requireHealthy();
     if (faults.contains(Fault.PARTITION) && cluster.voters().size() < 2) {
@@ -93,7 +93,7 @@ public final class RemoteTarget implements Target {
   }
 
   /// Refuses a cluster that does not have the built-in store.
-  private void requireStore() throws ClusterException {
+  private void requireStore() {
     ClusterClient client = new ClusterClient(endpoints, TIMEOUT);
     switch (client.submit("incr " + prefix() + "begun")) {
       case Outcome.Done done -> {
@@ -145,12 +145,11 @@ public final class RemoteTarget implements Target {
   /// Other clients may write meanwhile, so the logs need not become equal. Each node must apply the
   /// entries that the leader had after the clients of this run stopped.
   @Override
-  public boolean awaitAgreement(Duration atMost, BooleanSupplier over)
-      throws ClusterException, InterruptedException {
+  public boolean awaitAgreement(Duration atMost, BooleanSupplier over) throws InterruptedException {
     Convergence convergence = new Convergence();
-    Polling.Condition agree = () -> convergence.reached(observe(), nodes().keySet());
-    return Polling.until(atMost, () -> over.getAsBoolean() || agree.holds())
-        && (!over.getAsBoolean() || agree.holds());
+    BooleanSupplier agree = () -> convergence.reached(observe(), nodes().keySet());
+    return Polling.until(atMost, () -> over.getAsBoolean() || agree.getAsBoolean())
+        && (!over.getAsBoolean() || agree.getAsBoolean());
   }
 
   /// The end of a remote process cannot be seen from here. Later checks notice a missing node.
@@ -172,11 +171,11 @@ public final class RemoteTarget implements Target {
   }
 
   @Override
-  public void close() throws ClusterException {
+  public void close() {
     cleanup.finish(this::endpoints, prefix());
   }
 
-  private void heal() throws ClusterException {
+  private void heal() {
     gate.close();
     List<String> faulty =
         machines.values().stream().filter(it -> !it.heal()).map(MachineFaultsClient::id).toList();

@@ -1,7 +1,6 @@
 package io.raftctl.lab.torture;
 
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.torture.nemesis.Nemesis;
 import java.time.Duration;
@@ -30,8 +29,7 @@ public interface Target extends AutoCloseable {
   ///
   /// @param over ends the wait early when it becomes true
   /// @return false if some node has not applied them all when the wait ends
-  boolean awaitAgreement(Duration atMost, BooleanSupplier over)
-      throws ClusterException, InterruptedException;
+  boolean awaitAgreement(Duration atMost, BooleanSupplier over) throws InterruptedException;
 
   /// Calls `listener` with a description of each node whose process ends unexpectedly, if that can
   /// be seen from here.
@@ -41,8 +39,8 @@ public interface Target extends AutoCloseable {
   boolean ending();
 
   /// Keeps the data of the run when the cluster is closed.
-  Evidence keep() throws ClusterException;
+  Evidence keep();
 
   @Override
-  void close() throws ClusterException;
+  void close();
 }

@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.linearizability.Checker;
 import io.raftctl.lab.linearizability.History;
@@ -104,7 +104,7 @@ public final class Torture {
       RunClock clock,
       ResponseTimeline timeline,
       RoundListener listener)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     Torture torture = new Torture(plan, target, clock, timeline, listener);
     if (!torture.nodesAgree()) {
       torture.requireNotEnding();
@@ -118,7 +118,7 @@ public final class Torture {
     return torture.rounds();
   }
 
-  private TortureResult rounds() throws ClusterException, InterruptedException {
+  private TortureResult rounds() throws InterruptedException {
     for (int number = 1; isRoundDue(number, Duration.ofNanos(clock.now())); number++) {
       Optional<TortureResult> found;
       try {
@@ -145,7 +145,7 @@ public final class Torture {
     }
   }
 
-  private TortureResult broken(int number, String what) throws ClusterException {
+  private TortureResult broken(int number, String what) {
     return new TortureResult.Failed(number, what, target.keep());
   }
 
@@ -154,7 +154,7 @@ public final class Torture {
         && (plan.time() == null || elapsed.compareTo(plan.time()) < 0);
   }
 
-  private Optional<TortureResult> round(int number) throws ClusterException, InterruptedException {
+  private Optional<TortureResult> round(int number) throws InterruptedException {
     long start = clock.now();
     Fault fault = next();
     String prefix = target.prefix() + number + "-";
@@ -209,7 +209,7 @@ public final class Torture {
   }
 
   private Optional<String> broken(CounterChecker checker, List<Counter> counters, Workers workers)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     for (Counter counter : counters) {
       checker.resolve(counter);
     }
@@ -224,8 +224,7 @@ public final class Torture {
     return broken;
   }
 
-  private Optional<TortureResult> check(int number, History history)
-      throws ClusterException, InterruptedException {
+  private Optional<TortureResult> check(int number, History history) throws InterruptedException {
     Runtime machine = Runtime.getRuntime();
     Checker checker = new Checker(machine.availableProcessors(), machine.maxMemory() / 4);
     Deadline deadline = Deadline.after(CHECK_TIME_MAX);
@@ -252,7 +251,7 @@ public final class Torture {
     return ahead.removeLast();
   }
 
-  private void requireServed(CounterLoad load) throws ClusterException, InterruptedException {
+  private void requireServed(CounterLoad load) throws InterruptedException {
     if (!load.awaitAcknowledged(ACKNOWLEDGED_MIN, RECOVERY_TIME_MAX)) {
       throw ClusterException.negative(
           "the cluster did not accept commands within "
@@ -263,13 +262,13 @@ public final class Torture {
     }
   }
 
-  private void requireAgreement() throws ClusterException, InterruptedException {
+  private void requireAgreement() throws InterruptedException {
     if (!nodesAgree()) {
       throw ClusterException.negative(disagreement(), "");
     }
   }
 
-  private boolean nodesAgree() throws ClusterException, InterruptedException {
+  private boolean nodesAgree() throws InterruptedException {
     return target.awaitAgreement(RECOVERY_TIME_MAX, () -> unexpectedEnd.get() != null);
   }
 

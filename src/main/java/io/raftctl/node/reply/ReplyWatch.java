@@ -32,8 +32,6 @@ public final class ReplyWatch {
 
   /// The entry cannot be applied yet, because a mark in the log has to decide about its reply.
   public static final class UnsettledException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private UnsettledException() {
       super("a later mark in the log decides whether this entry is skipped", null, false, false);
     }

@@ -2,9 +2,7 @@ package io.raftctl.raft.log;
 
 /// The disk has lost the data of the first requested entry.
 public final class DamagedEntryException extends RuntimeException {
-  private static final long serialVersionUID = 1;
-
-  private final transient DamagedEntry entry;
+  private final DamagedEntry entry;
 
   public DamagedEntryException(DamagedEntry entry) {
     super("the disk has lost the data of entry " + entry.id());

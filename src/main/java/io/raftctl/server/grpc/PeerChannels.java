@@ -77,9 +77,7 @@ public final class PeerChannels implements AutoCloseable {
 
   /// No node answered.
   public static final class NoAnswerException extends Exception {
-    private static final long serialVersionUID = 1;
-
-    private final transient Status status;
+    private final Status status;
     private final boolean sent;
 
     private NoAnswerException(Status status, boolean sent) {

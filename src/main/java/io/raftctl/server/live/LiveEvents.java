@@ -102,7 +102,7 @@ public final class LiveEvents {
   }
 
   /// The events of all nodes: first the kept ones and the state of each node, then new ones.
-  public Stream cluster(EventRequest request) throws RequestException {
+  public Stream cluster(EventRequest request) {
     return limited(
         target -> {
           EventSink reader = writer(target);
@@ -134,7 +134,7 @@ public final class LiveEvents {
   }
 
   /// The events of the node in this process alone.
-  public Stream node(NodeId node, EventRequest request) throws RequestException {
+  public Stream node(NodeId node, EventRequest request) {
     LocalEvents events = own;
     if (events == null || !node.equals(events.id())) {
       throw new RequestException(
@@ -153,7 +153,7 @@ public final class LiveEvents {
     return (events, upToMicros) -> target.write(EventText.of(events, upToMicros));
   }
 
-  private Stream limited(Writer writer) throws RequestException {
+  private Stream limited(Writer writer) {
     if (readers.getAndUpdate(count -> Math.min(count + 1, READERS_MAX)) == READERS_MAX) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE,

@@ -49,7 +49,7 @@ final class ActDetails {
     return details.isEmpty() ? "" : JsonWriter.string(details);
   }
 
-  private static void addFields(byte[] body, JsonObject details) throws RequestException {
+  private static void addFields(byte[] body, JsonObject details) {
     List<String> known = Stream.of(FIELDS, NUMBERS, OTHER_FIELDS).flatMap(List::stream).toList();
     JsonRequest json = JsonRequest.parse(body, known);
     String hash = json.string(HASH);

@@ -8,10 +8,8 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.fault.MachineFaults;
 import io.raftctl.service.packets.PacketFilter;
-import io.raftctl.service.packets.PacketFilterException;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
-import io.raftctl.transport.MessageCounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -38,7 +36,6 @@ public final class FaultControl {
   private final LinkFaults faults;
   private final @Nullable PacketFilter packets;
   private final @Nullable MachineFaults machine;
-  private final MessageCounts traffic;
 
   // The faults in force, oldest first. Guarded by this.
   private final Set<Cut> cutsInForce = new LinkedHashSet<>();
@@ -53,22 +50,19 @@ public final class FaultControl {
   /// @param allowed whether the node was started with `--faults`
   /// @param packets drops network packets, or null
   /// @param machine the faults of the disk and the clock; null if they cannot be injected
-  /// @param traffic counts the messages that cut links have dropped
   public FaultControl(
       NodeId self,
       Set<NodeId> members,
       boolean allowed,
       LinkFaults faults,
       @Nullable PacketFilter packets,
-      @Nullable MachineFaults machine,
-      MessageCounts traffic) {
+      @Nullable MachineFaults machine) {
     this.self = self;
     this.members = members;
     this.allowed = allowed;
     this.faults = faults;
     this.packets = packets;
     this.machine = machine;
-    this.traffic = traffic;
   }
 
   /// The faults of this node's disk and clock.
@@ -102,11 +96,6 @@ public final class FaultControl {
         faults.blocked(),
         faults.links().stream().map(Link::toString).toList(),
         packets == null ? List.of() : ServedNode.texts(packets.unfiltered()));
-  }
-
-  /// The number of messages that were dropped since the start because their link was cut.
-  public long dropped() {
-    return traffic.droppedByFault.sum();
   }
 
   /// Refuses requests if the node was started without `--faults`.
@@ -205,15 +194,10 @@ public final class FaultControl {
   }
 
   private void filterPackets(boolean drops) {
-    try {
-      if (packets != null && drops) {
-        packets.block();
-      } else if (packets != null) {
-        packets.unblock();
-      }
-    } catch (PacketFilterException e) {
-      ErrorCode code = e.denied() ? ErrorCode.DENIED : ErrorCode.UNAVAILABLE;
-      throw new RequestException(code, String.valueOf(e.getMessage()), e.hint());
+    if (packets != null && drops) {
+      packets.block();
+    } else if (packets != null) {
+      packets.unblock();
     }
   }
 

@@ -37,7 +37,7 @@ public record MemberRequest(
       add.forEach((id, address) -> added.put(new NodeId(id), Address.parseNew(address)));
       for (NodeId id : added.keySet()) {
         if (ReservedIds.contain(id)) {
-          throw RequestException.invalid(ReservedIds.refusal(id));
+          throw RequestException.invalid(ReservedIds.refusal(id).line());
         }
       }
       return new MemberRequest(added, nodes(promote), nodes(remove), vote, false);

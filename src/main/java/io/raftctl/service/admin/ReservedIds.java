@@ -1,5 +1,7 @@
 package io.raftctl.service.admin;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.raft.NodeId;
 import java.util.List;
 
@@ -14,8 +16,11 @@ public final class ReservedIds {
     return IDS.contains(id.value());
   }
 
-  /// The error message for such an id.
-  public static String refusal(NodeId id) {
-    return "'" + id + "' is a reserved word and cannot be the id of a node; choose another id";
+  /// The error for such an id.
+  public static Problem refusal(NodeId id) {
+    return new Problem(
+        ErrorCode.USAGE,
+        "'" + id + "' is a reserved word and cannot be the id of a node",
+        "choose another id");
   }
 }

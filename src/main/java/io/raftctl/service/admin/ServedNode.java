@@ -81,7 +81,7 @@ public record ServedNode(
             texts(status.membersWithOldFormats()),
             (long) FormatVersion.NEWEST,
             cut.undropped(),
-            faults.dropped(),
+            traffic.droppedByFault.sum(),
             roundTripMicros,
             own.name(),
             own.clientUrls()));

@@ -1,5 +1,7 @@
 package io.raftctl.service.packets;
 
+import io.raftctl.api.ErrorCode;
+import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ record FilterCommand(List<String> prefix, List<String> folders, Duration timeout
   /// no time limit.
   ///
   /// @return its standard output
-  String run(String input, String... command) throws PacketFilterException {
+  String run(String input, String... command) {
     List<Path> streams = new ArrayList<>();
     try {
       for (String end : List.of(".in", ".out", ".err")) {
@@ -57,8 +59,7 @@ record FilterCommand(List<String> prefix, List<String> folders, Duration timeout
     }
   }
 
-  private void run(List<Path> streams, String... command)
-      throws IOException, InterruptedException, PacketFilterException {
+  private void run(List<Path> streams, String... command) throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(prefix);
     line.addAll(List.of(command));
     ProcessBuilder builder =
@@ -80,14 +81,14 @@ record FilterCommand(List<String> prefix, List<String> folders, Duration timeout
     }
   }
 
-  private static PacketFilterException failed(String program, String reason) {
+  private static RequestException failed(String program, String reason) {
     String name = Path.of(program).getFileName().toString();
     boolean denied = reason.contains("ermi") && reason.matches(".*(not permitted|denied|root).*");
-    return new PacketFilterException(
+    return new RequestException(
+        denied ? ErrorCode.DENIED : ErrorCode.UNAVAILABLE,
         "cannot change the packet filter: " + name + ": " + reason,
         denied
             ? "run the node with the capability NET_ADMIN, or without --packets"
-            : "check that " + name + " works on this machine, or start without --packets",
-        denied);
+            : "check that " + name + " works on this machine, or start without --packets");
   }
 }

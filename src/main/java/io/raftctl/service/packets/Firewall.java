@@ -10,9 +10,9 @@ sealed interface Firewall permits NftFirewall, IptablesFirewall {
   /// change fails, the old rules remain, except that iptables may have changed those for IPv4.
   ///
   /// @param name the table or chain for the rules, which contains nothing else
-  void block(String name, List<InetAddress> peers, int adminPort) throws PacketFilterException;
+  void block(String name, List<InetAddress> peers, int adminPort);
 
   /// Removes exactly the rules that [#block] added, if there are any. If this fails, some of them
   /// may be gone.
-  void release(String name) throws PacketFilterException;
+  void release(String name);
 }

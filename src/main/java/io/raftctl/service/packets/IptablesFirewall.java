@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 /// makes all changes for IPv4 in one transaction, then `ip6tables-restore` those for IPv6.
 record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
   @Override
-  public void block(String name, List<InetAddress> peers, int adminPort)
-      throws PacketFilterException {
+  public void block(String name, List<InetAddress> peers, int adminPort) {
     List<InetAddress> v4 = peers.stream().filter(Inet4Address.class::isInstance).toList();
     List<InetAddress> v6 = peers.stream().filter(it -> !(it instanceof Inet4Address)).toList();
     block("iptables", name, v4, adminPort);
@@ -19,8 +18,7 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
     }
   }
 
-  private void block(String family, String name, List<InetAddress> peers, int adminPort)
-      throws PacketFilterException {
+  private void block(String family, String name, List<InetAddress> peers, int adminPort) {
     if (peers.isEmpty()) {
       release(family, name);
       return;
@@ -43,7 +41,7 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
   }
 
   @Override
-  public void release(String name) throws PacketFilterException {
+  public void release(String name) {
     try {
       release("iptables", name);
     } finally {
@@ -53,7 +51,7 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
     }
   }
 
-  private void release(String family, String name) throws PacketFilterException {
+  private void release(String family, String name) {
     String saved = saved(family);
     if (saved.contains(":" + name + " ")) {
       restore(
@@ -70,13 +68,13 @@ record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
         .collect(Collectors.joining());
   }
 
-  private String saved(String family) throws PacketFilterException {
+  private String saved(String family) {
     return tool.run("", folder + "/" + family + "-save", "-t", "filter");
   }
 
   /// Waits for up to 3 seconds while another program changes the rules. That is less than the time
   /// limit of [FilterCommand], so the error names the reason.
-  private void restore(String family, String script) throws PacketFilterException {
+  private void restore(String family, String script) {
     tool.run(script, folder + "/" + family + "-restore", "--noflush", "-w", "3");
   }
 }

@@ -9,8 +9,7 @@ import java.util.stream.Collectors;
 /// transaction.
 record NftFirewall(FilterCommand tool, String program) implements Firewall {
   @Override
-  public void block(String name, List<InetAddress> peers, int adminPort)
-      throws PacketFilterException {
+  public void block(String name, List<InetAddress> peers, int adminPort) {
     // The priority is before that of ordinary filters, so their rules do not see dropped packets.
     String script =
         """
@@ -34,7 +33,7 @@ record NftFirewall(FilterCommand tool, String program) implements Firewall {
   }
 
   @Override
-  public void release(String name) throws PacketFilterException {
+  public void release(String name) {
     tool.run(removal(name), program, "-f", "-");
   }
 

@@ -1,7 +1,9 @@
 package io.raftctl.service.packets;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.RequestException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -129,7 +131,7 @@ public final class PacketFilter {
   }
 
   /// Drops the packets from now on. Changes nothing if they are dropped already.
-  public synchronized void block() throws PacketFilterException {
+  public synchronized void block() {
     if (standing != null) {
       return;
     }
@@ -148,25 +150,25 @@ public final class PacketFilter {
     return FilteredHosts.of(now, names);
   }
 
-  private static void requireRemote(FilteredHosts targets) throws PacketFilterException {
+  private static void requireRemote(FilteredHosts targets) {
     if (!targets.local().isEmpty()) {
       NodeId peer = targets.local().firstKey();
-      throw new PacketFilterException(
+      throw new RequestException(
+          ErrorCode.UNAVAILABLE,
           "cannot block packets: node %s is on this machine, at %s"
               .formatted(peer, targets.local().get(peer)),
-          "start nodes that share a machine without --packets",
-          false);
+          "start nodes that share a machine without --packets");
     }
   }
 
   /// Uses the first program that can block.
-  private Firewall begin(List<InetAddress> addresses) throws PacketFilterException {
-    PacketFilterException first = null;
+  private Firewall begin(List<InetAddress> addresses) {
+    RequestException first = null;
     for (Firewall firewall : firewalls()) {
       try {
         firewall.block(name, addresses, adminPort);
         return firewall;
-      } catch (PacketFilterException e) {
+      } catch (RequestException e) {
         first = first == null ? e : first;
         takeBack(firewall);
       }
@@ -177,7 +179,7 @@ public final class PacketFilter {
   private void takeBack(Firewall firewall) {
     try {
       firewall.release(name);
-    } catch (PacketFilterException e) {
+    } catch (RequestException e) {
       // A program that cannot remove rules could not add any either.
     }
   }
@@ -192,8 +194,8 @@ public final class PacketFilter {
       try {
         block.firewall.block(name, wanted, adminPort);
         block.dropped = wanted;
-      } catch (PacketFilterException e) {
-        trouble = e.getMessage() + "; " + e.hint();
+      } catch (RequestException e) {
+        trouble = e.problem().line();
         block.dropped = block.dropped.stream().filter(wanted::contains).toList();
       }
     }
@@ -231,12 +233,12 @@ public final class PacketFilter {
   }
 
   /// Lets all packets pass again. If this fails, the block stands.
-  public synchronized void unblock() throws PacketFilterException {
+  public synchronized void unblock() {
     Block block = standing;
     if (block != null) {
       try {
         block.firewall.release(name);
-      } catch (PacketFilterException e) {
+      } catch (RequestException e) {
         block.dropped = List.of(); // Some rules may be gone, so #keepUp adds all of them again.
         throw e;
       }
@@ -251,16 +253,16 @@ public final class PacketFilter {
   }
 
   /// Removes the rules of this run and of an earlier run of this node.
-  public synchronized void clear() throws PacketFilterException {
+  public synchronized void clear() {
     if (standing != null) {
       end(standing);
     }
     List<Firewall> firewalls = firewalls();
-    List<PacketFilterException> failures = new ArrayList<>();
+    List<RequestException> failures = new ArrayList<>();
     for (Firewall firewall : firewalls) {
       try {
         firewall.release(name);
-      } catch (PacketFilterException e) {
+      } catch (RequestException e) {
         failures.add(e);
       }
     }
@@ -282,10 +284,10 @@ public final class PacketFilter {
     return found;
   }
 
-  private static PacketFilterException missing() {
-    return new PacketFilterException(
+  private static RequestException missing() {
+    return new RequestException(
+        ErrorCode.UNAVAILABLE,
         "packets cannot be blocked: neither nft nor iptables is installed",
-        "install nftables, or start the node without --packets",
-        false);
+        "install nftables, or start the node without --packets");
   }
 }

@@ -30,8 +30,6 @@ public enum UserRefusal {
 
   /// Ends a change. The table stays as it was.
   static final class RefusedException extends Exception {
-    private static final long serialVersionUID = 1;
-
     RefusedException(UserRefusal reason) {
       super(reason.name(), null, false, false);
     }

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /// A snapshot is damaged or incomplete. Another copy of it may be intact.
 public final class SnapshotDamagedException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public SnapshotDamagedException(String name, long position, String what) {
     super("%s, byte %d: %s".formatted(name, position, what));
   }

@@ -36,8 +36,6 @@ public final class KeyImport {
 
   /// The changes do not fit together.
   public static final class ContradictionException extends IOException {
-    private static final long serialVersionUID = 1;
-
     ContradictionException(String problem) {
       super(problem);
     }

@@ -5,8 +5,6 @@ import io.raftctl.statemachine.Reply;
 
 /// A request was refused. It has changed nothing.
 public final class StoreException extends Exception {
-  private static final long serialVersionUID = 1;
-
   /// The reason. Replies to clients and in snapshots contain the position in this list, so new
   /// codes come last.
   public enum Code implements Reply.Typed {

@@ -2,8 +2,6 @@ package io.raftctl.transport.grpc;
 
 /// A peer has sent an invalid message. The exception's message says in one line what is wrong.
 final class MalformedMessageException extends Exception {
-  private static final long serialVersionUID = 1;
-
   MalformedMessageException(String message) {
     super(message);
   }

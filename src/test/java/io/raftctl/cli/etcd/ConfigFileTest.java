@@ -3,8 +3,8 @@ package io.raftctl.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
 import io.raftctl.server.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -27,7 +27,7 @@ class ConfigFileTest {
   @TempDir private Path folder;
   private final List<String> log = new ArrayList<>();
 
-  private FlagValues values(String text, String charset) throws IOException, ClusterException {
+  private FlagValues values(String text, String charset) throws IOException {
     Files.writeString(folder.resolve("etcd.yml"), text, Charset.forName(charset));
     return new EtcdFlags(new Syntax()).values(ENV, folder, log::add);
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
@@ -50,7 +49,7 @@ class DataDirectoriesTest {
     assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.DONE);
   }
 
-  private NodeSettings etcd(String name, String data, String state) throws ClusterException {
+  private NodeSettings etcd(String name, String data, String state) {
     String peer = "http://127.0.0.1:" + ports.getFirst();
     Map<String, FlagValues.Setting> flags = new TreeMap<>();
     Map.of(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftctl.api.Address;
-import io.raftctl.client.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -30,7 +29,7 @@ class FlagSettingsTest {
   private final List<String> log = new ArrayList<>();
 
   /// @param given names and values of flags, in turn
-  private NodeSettings settings(String... given) throws ClusterException {
+  private NodeSettings settings(String... given) {
     Map<String, FlagValues.Setting> flags = new TreeMap<>();
     for (int i = 0; i < given.length; i += 2) {
       flags.put(given[i], new FlagValues.Setting("--" + given[i], given[i + 1]));
@@ -125,7 +124,7 @@ class FlagSettingsTest {
     assertThat(retention("revision", "0")).isEqualTo(new Retention.Unlimited());
   }
 
-  private Retention retention(String mode, String retention) throws ClusterException {
+  private Retention retention(String mode, String retention) {
     return settings("auto-compaction-mode", mode, "auto-compaction-retention", retention)
         .etcd()
         .retention();

@@ -38,11 +38,16 @@ class BreakCommandTest {
   @BeforeEach
   void start() throws Exception {
     env.put("XDG_STATE_HOME", folder.resolve("state").toString());
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(3), OptionalInt.empty(), false, false)
             .searchingFrom(Ports.anyBase());
-    cluster = LocalCluster.start(plan, ClusterRegistry.ofUser(env), ShellNode.readyThenWaiting());
+    cluster =
+        LocalCluster.start(
+            plan,
+            ClusterRegistry.ofUser(env),
+            ShellNode.readyThenWaiting(),
+            LocalCluster.Preparation.NONE);
     Report report =
         new Report(new Console(Console.NO_INPUT, System.out, System.err, env, folder), false);
     new ClusterSession(report, _ -> new RecordedCommandLine(), false).keeper(cluster).start();
@@ -131,14 +136,18 @@ class BreakCommandTest {
     ClusterPlan plan =
         new ClusterPlan(
                 "apart",
-                ClusterDirectory.of(folder.resolve("apart")),
+                new ClusterDirectory(folder.resolve("apart")),
                 OptionalInt.of(1),
                 OptionalInt.empty(),
                 false,
                 true)
             .searchingFrom(Ports.anyBase());
     LocalCluster apart =
-        LocalCluster.start(plan, ClusterRegistry.ofUser(env), ShellNode.readyThenWaiting());
+        LocalCluster.start(
+            plan,
+            ClusterRegistry.ofUser(env),
+            ShellNode.readyThenWaiting(),
+            LocalCluster.Preparation.NONE);
     apart.kill(apart.nodes().getFirst());
     apart.detach();
     Path file = folder.resolve("apart/cluster.json");

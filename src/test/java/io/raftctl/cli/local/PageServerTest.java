@@ -45,7 +45,7 @@ class PageServerTest {
     ClusterPlan plan =
         new ClusterPlan(
             "paged",
-            ClusterDirectory.of(folder.resolve("paged")),
+            new ClusterDirectory(folder.resolve("paged")),
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
@@ -54,7 +54,9 @@ class PageServerTest {
             false,
             OptionalInt.of(FreePorts.choose())); // Tests of other processes use the usual ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    cluster = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());
+    cluster =
+        LocalCluster.start(
+            plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
     server =
         new PageServer(cluster, new LiveEvents(TreeMap::new, ClientCredentials.NONE), recording);
   }

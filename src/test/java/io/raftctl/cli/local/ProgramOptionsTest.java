@@ -3,8 +3,8 @@ package io.raftctl.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeTimes;
@@ -33,7 +33,7 @@ class ProgramOptionsTest {
     Syntax syntax = new Syntax();
     ProgramOptions options = new ProgramOptions(syntax, "the built-in store");
     new CommandLine(syntax.spec()).parseArgs(arguments);
-    options.check(env, ClusterDirectory.of(folder));
+    options.check(env, new ClusterDirectory(folder));
     options
         .preparation(env)
         .prepare(

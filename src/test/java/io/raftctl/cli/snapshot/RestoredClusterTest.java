@@ -10,7 +10,6 @@ import io.raftctl.cli.store.OneNodeStore;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.store.Leases;
 import io.raftctl.client.store.StoreClient;
@@ -87,7 +86,7 @@ class RestoredClusterTest {
     }
   }
 
-  private static StoreClient client(OneNodeStore store) throws ClusterException {
+  private static StoreClient client(OneNodeStore store) {
     Endpoints endpoints = Endpoints.parse(store.address().toString(), "the test");
     return new StoreClient(
         new ClusterClient(endpoints, Duration.ofSeconds(30), new ClientSession()));

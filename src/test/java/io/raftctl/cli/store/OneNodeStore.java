@@ -6,7 +6,6 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
-import io.raftctl.server.StartException;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
@@ -25,12 +24,12 @@ public final class OneNodeStore implements AutoCloseable {
   final Shell shell;
 
   /// @param folder for the data and the files of commands
-  public OneNodeStore(Path folder) throws IOException, StartException {
+  public OneNodeStore(Path folder) throws IOException {
     this(folder, "test", "data");
   }
 
   /// @param data the data directory in `folder`
-  public OneNodeStore(Path folder, String cluster, String data) throws IOException, StartException {
+  public OneNodeStore(Path folder, String cluster, String data) throws IOException {
     NodeId id = new NodeId("1");
     Address address = new Address("127.0.0.1", FreePorts.choose(1).getFirst());
     server =

@@ -26,7 +26,9 @@ class TemporaryClusterTest {
         new ClusterPlan(
             "interrupted", directory, OptionalInt.of(1), OptionalInt.empty(), true, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    try (TemporaryCluster _ = new TemporaryCluster(LocalCluster.start(plan, registry, graceful))) {
+    try (TemporaryCluster _ =
+        new TemporaryCluster(
+            LocalCluster.start(plan, registry, graceful, LocalCluster.Preparation.NONE))) {
       Thread.currentThread().interrupt();
     }
 

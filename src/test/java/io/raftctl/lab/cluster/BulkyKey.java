@@ -3,7 +3,6 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
@@ -52,8 +51,7 @@ final class BulkyKey {
   /// Checks the values after the client has stopped and all nodes agree.
   ///
   /// @param client resolves the unknown outcomes
-  synchronized void requireAcknowledged(List<NodeProcess> nodes, ClusterClient client)
-      throws ClusterException {
+  synchronized void requireAcknowledged(List<NodeProcess> nodes, ClusterClient client) {
     for (Outcome.Indeterminate doubt : doubts) {
       Settled.of(doubt, client);
     }

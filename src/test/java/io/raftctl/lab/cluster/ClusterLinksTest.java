@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpServer;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
@@ -57,17 +57,18 @@ class ClusterLinksTest {
     return server;
   }
 
-  private LocalCluster start(boolean detached) throws ClusterException {
+  private LocalCluster start(boolean detached) {
     return start(2, detached);
   }
 
-  private LocalCluster start(int nodes, boolean detached) throws ClusterException {
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
+  private LocalCluster start(int nodes, boolean detached) {
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan(
                 "demo", directory, OptionalInt.of(nodes), OptionalInt.empty(), false, detached)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
-    return LocalCluster.start(plan, registry(), ShellNode.readyThenWaiting());
+    return LocalCluster.start(
+        plan, registry(), ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
   }
 
   private ClusterRegistry registry() {
@@ -128,7 +129,7 @@ class ClusterLinksTest {
         assertFails(
             ErrorCode.INDETERMINATE,
             "the links of node 2 may have changed: ",
-            () -> links.cut(List.of("2"), List.of("1"), false));
+            () -> links.cut(List.of("2"), List.of("1"), false, null));
         assertThat(node.count("POST /v1/block")).isOne();
       }
     }
@@ -141,7 +142,7 @@ class ClusterLinksTest {
       HttpServer server = listenFor(node);
       try {
         assertThat(node.pause()).isTrue();
-        cluster.links().cut(List.of("1"), List.of("2"), false);
+        cluster.links().cut(List.of("1"), List.of("2"), false, null);
         cluster.kill(cluster.nodes().getLast());
         cluster.links().heal();
         assertThat(requests).isEmpty();
@@ -165,7 +166,7 @@ class ClusterLinksTest {
     HttpServer server = listenFor(one.nodes().getFirst());
     try {
       assertThat(one.nodes().getFirst().pause()).isTrue();
-      one.links().cut(List.of("1"), List.of("2"), false);
+      one.links().cut(List.of("1"), List.of("2"), false, null);
       one.catchUp();
       assertThat(requests).isEmpty();
 
@@ -187,7 +188,7 @@ class ClusterLinksTest {
       HttpServer server = listenFor(node);
       try {
         assertThat(node.pause()).isTrue();
-        cluster.links().cut(List.of("1"), List.of("2"), false);
+        cluster.links().cut(List.of("1"), List.of("2"), false, null);
         Signal.CONT.sendTo(
             Objects.requireNonNull(cluster.description().nodes().getFirst().process()));
         Await.until("the node runs", () -> node.state() == NodeProcess.State.RUNNING);
@@ -201,7 +202,7 @@ class ClusterLinksTest {
     }
   }
 
-  private LocalCluster attach(ClusterDescription running) throws ClusterException {
+  private LocalCluster attach(ClusterDescription running) {
     return LocalCluster.attach(running, registry(), ShellNode.readyThenWaiting());
   }
 }

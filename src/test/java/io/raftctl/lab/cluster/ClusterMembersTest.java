@@ -33,13 +33,14 @@ class ClusterMembersTest {
     ClusterPlan plan =
         new ClusterPlan(
             "demo",
-            ClusterDirectory.of(folder.resolve("demo")),
+            new ClusterDirectory(folder.resolve("demo")),
             OptionalInt.of(1),
             OptionalInt.empty(),
             false,
             false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    try (LocalCluster cluster = LocalCluster.start(plan, registry, program)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE)) {
       NodeProcess first = cluster.nodes().getFirst();
       FutureTask<NodeProcess> change =
           new FutureTask<>(() -> cluster.members().replace(first, "2"));

@@ -3,12 +3,12 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
 import io.raftctl.testing.Await;
@@ -157,7 +157,7 @@ class CrashEndToEndTest {
     return logs;
   }
 
-  private static List<LogEntry> log(NodeProcess node, long upTo) throws ClusterException {
+  private static List<LogEntry> log(NodeProcess node, long upTo) {
     Endpoints endpoints = Endpoints.parse(node.address(), "the test");
     ClusterClient client = new ClusterClient(endpoints, WAIT, new ClientSession());
     Address endpoint = endpoints.all().getFirst();
@@ -173,8 +173,7 @@ class CrashEndToEndTest {
   /// All nodes have the same log. Each acknowledged command is at the index in its answer, and
   /// perhaps again at a later index, because it was retried. Commands that were refused are not
   /// applied.
-  private void requireAcknowledged(WriteOutcomes writes, Map<String, List<LogEntry>> logs)
-      throws ClusterException {
+  private void requireAcknowledged(WriteOutcomes writes, Map<String, List<LogEntry>> logs) {
     Map<String, List<Long>> places = new TreeMap<>();
     List<String> first = null;
     for (List<LogEntry> log : logs.values()) {
@@ -203,7 +202,7 @@ class CrashEndToEndTest {
   }
 
   /// The applied commands, found by their keys: each command writes a different key.
-  private SortedSet<String> appliedCommands() throws ClusterException {
+  private SortedSet<String> appliedCommands() {
     ClusterClient client = new ClusterClient(endpoints(cluster.nodes()), WAIT, new ClientSession());
     return client
         .read("keys")

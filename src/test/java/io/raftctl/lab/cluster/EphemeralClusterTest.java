@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
@@ -30,7 +30,7 @@ class EphemeralClusterTest {
   @BeforeEach
   void choosePlan() {
     registry = new ClusterRegistry(folder.resolve("state"));
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("raftctl-broken-1"));
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("raftctl-broken-1"));
     plan =
         new ClusterPlan("broken", directory, OptionalInt.of(1), OptionalInt.empty(), true, false)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
@@ -70,7 +70,8 @@ class EphemeralClusterTest {
               }
               return true;
             });
-    try (LocalCluster cluster = LocalCluster.start(plan, registry, failing)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(plan, registry, failing, LocalCluster.Preparation.NONE)) {
       NodeProcess node = cluster.nodes().getFirst();
       cluster.kill(node);
       Files.createFile(broken);

@@ -1,6 +1,5 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
@@ -16,18 +15,17 @@ import java.util.OptionalInt;
 /// the launcher, but with the launcher's AOT cache for nodes.
 final class JarNodeProgram implements NodeProgram {
   /// Starts a cluster of such nodes, with its data and its registry in `folder`.
-  static LocalCluster start(Path folder, int nodes) throws ClusterException {
+  static LocalCluster start(Path folder, int nodes) {
     return start(folder, nodes, new JarNodeProgram(), LocalCluster.Preparation.NONE);
   }
 
   /// The same for nodes with another command line, and after a preparation.
   static LocalCluster start(
-      Path folder, int nodes, NodeProgram program, LocalCluster.Preparation preparation)
-      throws ClusterException {
+      Path folder, int nodes, NodeProgram program, LocalCluster.Preparation preparation) {
     ClusterPlan plan =
         new ClusterPlan(
             "demo",
-            ClusterDirectory.of(folder.resolve("demo")),
+            new ClusterDirectory(folder.resolve("demo")),
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,

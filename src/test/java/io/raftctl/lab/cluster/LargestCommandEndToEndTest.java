@@ -3,11 +3,11 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.LogEntry;
 import io.raftctl.client.Outcome;

@@ -3,8 +3,8 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
@@ -130,7 +130,7 @@ class LocalClusterTest {
         .isNotEqualTo(port);
   }
 
-  private ClusterDescription claim(ClusterPlan plan) throws ClusterException {
+  private ClusterDescription claim(ClusterPlan plan) {
     boolean _ = plan.directory().prepare();
     return new ClusterClaim(plan, registry).take(-1);
   }
@@ -155,7 +155,7 @@ class LocalClusterTest {
   @Test
   void programThatCannotRunIsRefused() throws Exception {
     LocalCluster.Preparation nonsense =
-        it -> ClusterDirectory.of(it.directory()).writeProgram("no-such-program -l", "lines");
+        it -> new ClusterDirectory(it.directory()).writeProgram("no-such-program -l", "lines");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
             () ->
@@ -165,7 +165,7 @@ class LocalClusterTest {
     assertThat(folder.resolve("demo")).doesNotExist();
 
     LocalCluster.Preparation cat =
-        it -> ClusterDirectory.of(it.directory()).writeProgram("cat", "lines");
+        it -> new ClusterDirectory(it.directory()).writeProgram("cat", "lines");
     LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), cat).close();
   }
 
@@ -173,7 +173,7 @@ class LocalClusterTest {
   @CsvSource({"no-such-program 2>&1, not found", "no-such-program 2>/dev/null, exit code 127"})
   void programThatCannotRunIsRefusedWithAReasonWhereverItsErrorsGo(String command, String reason) {
     LocalCluster.Preparation nonsense =
-        it -> ClusterDirectory.of(it.directory()).writeProgram(command, "lines");
+        it -> new ClusterDirectory(it.directory()).writeProgram(command, "lines");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
             () ->
@@ -185,7 +185,8 @@ class LocalClusterTest {
   void reportsTheOutputOfANodeThatFailsToStart() {
     ShellNode broken = new ShellNode("echo starting; echo 'raftctl: no such luck'; exit 6");
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(() -> LocalCluster.start(plan("demo"), registry, broken))
+        .isThrownBy(
+            () -> LocalCluster.start(plan("demo"), registry, broken, LocalCluster.Preparation.NONE))
         .withMessageContaining("failed to start: starting / no such luck");
     assertThat(folder.resolve("demo")).isDirectoryContaining("glob:**/node-1.log");
   }
@@ -199,7 +200,7 @@ class LocalClusterTest {
         new ClusterPlan("broken", place, OptionalInt.of(1), OptionalInt.empty(), true, false);
     Path log = place.log("1");
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(() -> LocalCluster.start(plan, registry, broken))
+        .isThrownBy(() -> LocalCluster.start(plan, registry, broken, LocalCluster.Preparation.NONE))
         .satisfies(e -> assertThat(e.problem().hint()).isEqualTo("its log is " + log));
 
     assertThat(registry.list()).isEmpty();
@@ -216,7 +217,8 @@ class LocalClusterTest {
             "[ ! -e %s ] || { echo reason; exit 6; }; ".formatted(broken)
                 + ShellNode.readyThenWaiting().script());
     Path log;
-    try (LocalCluster cluster = LocalCluster.start(ephemeral("broken"), registry, failing)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(ephemeral("broken"), registry, failing, LocalCluster.Preparation.NONE)) {
       NodeProcess node = cluster.nodes().getFirst();
       log = node.log();
       cluster.kill(node);
@@ -243,7 +245,8 @@ class LocalClusterTest {
         };
     ClusterPlan plan =
         new ClusterPlan("demo", at("demo"), OptionalInt.of(1), OptionalInt.empty(), true, false);
-    try (LocalCluster cluster = LocalCluster.start(plan, registry, beaten)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(plan, registry, beaten, LocalCluster.Preparation.NONE)) {
       assertThat(cluster.node("1").orElseThrow().address())
           .doesNotEndWith(":" + faster.getFirst().getLocalPort());
       assertThat(registry.list()).hasSize(1);
@@ -365,7 +368,8 @@ class LocalClusterTest {
           return ShellNode.readyThenWaiting()
               .command(node, cluster, peerOptions, readyFile, endsWithParent);
         };
-    try (LocalCluster cluster = LocalCluster.start(plan("demo"), registry, noting)) {
+    try (LocalCluster cluster =
+        LocalCluster.start(plan("demo"), registry, noting, LocalCluster.Preparation.NONE)) {
       assertThat(cluster.ids()).containsExactly("2", "3", "5");
       assertThat(cluster.description().endpoints()).isEqualTo(changed.endpoints());
       assertThat(optionsByNode.get("2")).containsExactly("--peers", changed.founders());
@@ -483,12 +487,13 @@ class LocalClusterTest {
     assertThat(running).noneMatch(NodeDescription::running);
   }
 
-  private LocalCluster start(ClusterPlan plan) throws ClusterException {
-    return LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());
+  private LocalCluster start(ClusterPlan plan) {
+    return LocalCluster.start(
+        plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
   }
 
   private ClusterDirectory at(String name) {
-    return ClusterDirectory.of(folder.resolve(name));
+    return new ClusterDirectory(folder.resolve(name));
   }
 
   private ClusterPlan plan(String name) {
@@ -496,16 +501,16 @@ class LocalClusterTest {
   }
 
   private static ClusterPlan plan(String name, Path directory) {
-    ClusterDirectory place = ClusterDirectory.of(directory);
+    ClusterDirectory place = new ClusterDirectory(directory);
     return new ClusterPlan(name, place, OptionalInt.empty(), OptionalInt.empty(), false, false);
   }
 
-  private static ClusterPlan ephemeral(String name) throws ClusterException {
+  private static ClusterPlan ephemeral(String name) {
     ClusterDirectory place = ClusterDirectory.temporary(name);
     return new ClusterPlan(name, place, OptionalInt.of(1), OptionalInt.empty(), true, false);
   }
 
-  private ClusterDescription read(String name) throws ClusterException {
+  private ClusterDescription read(String name) {
     return at(name).read().orElseThrow();
   }
 }

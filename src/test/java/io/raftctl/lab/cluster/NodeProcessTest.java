@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.node.NodeCommand;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
@@ -48,12 +48,13 @@ class NodeProcessTest {
   @TempDir private Path folder;
 
   private LocalCluster start(boolean ephemeral) throws Exception {
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), ephemeral, false)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    return LocalCluster.start(plan, registry, ShellNode.readyThenWaiting());
+    return LocalCluster.start(
+        plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
   }
 
   @Test

@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
@@ -57,10 +57,10 @@ class SetClockTest {
   @BeforeEach
   void start() throws Exception {
     registry = new ClusterRegistry(folder.resolve("state"));
-    directory = ClusterDirectory.of(folder.resolve("raftctl-demo"));
+    directory = new ClusterDirectory(folder.resolve("raftctl-demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), true, false);
-    cluster = LocalCluster.start(plan, registry, NODE);
+    cluster = LocalCluster.start(plan, registry, NODE, LocalCluster.Preparation.NONE);
   }
 
   @AfterEach

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Observation;
 import io.raftctl.api.TokenList;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome;
@@ -156,7 +156,7 @@ class UpgradeEndToEndTest {
     assertThat(Files.readString(last.log())).contains("upgrade this node");
   }
 
-  private boolean startsWithOldRelease(NodeProcess node) throws ClusterException {
+  private boolean startsWithOldRelease(NodeProcess node) {
     cluster.stop(node);
     upgraded.remove(node.id());
     try {

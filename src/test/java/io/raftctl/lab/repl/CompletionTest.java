@@ -51,14 +51,16 @@ class CompletionTest {
     ClusterPlan plan =
         new ClusterPlan(
             "tab",
-            ClusterDirectory.of(folder.resolve("tab")),
+            new ClusterDirectory(folder.resolve("tab")),
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
             false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
-    try (LocalCluster local = LocalCluster.start(plan, registry, ShellNode.readyThenWaiting())) {
+    try (LocalCluster local =
+        LocalCluster.start(
+            plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE)) {
       Cluster cluster = new ProcessCluster(local, new RecordedCommandLine(), NO_PAGES);
       Completion completion =
           new Completion(new Interpreter(cluster, _ -> 1, out), new Monitor(cluster, (_, _) -> {}));

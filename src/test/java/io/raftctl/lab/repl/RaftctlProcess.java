@@ -65,7 +65,7 @@ record RaftctlProcess(Path folder) {
   }
 
   ClusterDescription description(String cluster) throws Exception {
-    return ClusterDirectory.of(directory(cluster)).read().orElseThrow();
+    return new ClusterDirectory(directory(cluster)).read().orElseThrow();
   }
 
   /// Waits until all nodes that `before` lists have ended.

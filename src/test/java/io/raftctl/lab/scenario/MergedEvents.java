@@ -156,7 +156,7 @@ final class MergedEvents extends RunEvents {
   /// Compares the links that are cut, and the processes that run or are paused.
   void compareLinksAndProcesses(ScriptedWorld world) {
     for (NodeId id : world.begun()) {
-      String role = world.state(id).roleText();
+      String role = world.picture(id).role();
       JsonObject node = fold.nodes.get(id.value());
       if (node == null) {
         assertThat(role).as("%s has never started", id).isEqualTo("down");

@@ -3,7 +3,7 @@ package io.raftctl.lab.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +42,7 @@ class PartitionSidesTest {
         .withMessageContaining(why);
   }
 
-  private static String groups(String... words) throws ClusterException {
+  private static String groups(String... words) {
     return PartitionSides.describe(
         PartitionSides.of(
             List.of(words), ALL, word -> List.of(word.equals("leader") ? "3" : word)));

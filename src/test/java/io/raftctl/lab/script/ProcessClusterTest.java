@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.FaultKeeper;
@@ -58,16 +57,17 @@ class ProcessClusterTest {
     runner = runner(cluster);
   }
 
-  private LocalCluster start(String name, int nodes, ShellNode program) throws ClusterException {
+  private LocalCluster start(String name, int nodes, ShellNode program) {
     ClusterPlan plan =
         new ClusterPlan(
             name,
-            ClusterDirectory.of(folder.resolve(name)),
+            new ClusterDirectory(folder.resolve(name)),
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,
             false);
-    return LocalCluster.start(plan, new ClusterRegistry(folder.resolve("state")), program);
+    return LocalCluster.start(
+        plan, new ClusterRegistry(folder.resolve("state")), program, LocalCluster.Preparation.NONE);
   }
 
   private Interpreter runner(LocalCluster of) {
@@ -255,9 +255,9 @@ class ProcessClusterTest {
     }
   }
 
-  private LocalCluster attach() throws ClusterException {
+  private LocalCluster attach() {
     return LocalCluster.attach(
-        ClusterDirectory.of(folder.resolve("lines")).read().orElseThrow(),
+        new ClusterDirectory(folder.resolve("lines")).read().orElseThrow(),
         new ClusterRegistry(folder.resolve("state")),
         ShellNode.readyThenWaiting());
   }

@@ -1,7 +1,7 @@
 package io.raftctl.lab.script;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.security.TlsIdentity;
 import java.util.ArrayList;
 import java.util.List;

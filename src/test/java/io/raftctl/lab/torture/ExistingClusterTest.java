@@ -3,8 +3,8 @@ package io.raftctl.lab.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
@@ -62,11 +62,11 @@ class ExistingClusterTest {
     }
   }
 
-  private LocalCluster start(ShellNode program) throws ClusterException {
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
+  private LocalCluster start(ShellNode program) {
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    return LocalCluster.start(plan, registry, program);
+    return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }
 }

@@ -3,10 +3,10 @@ package io.raftctl.lab.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;
@@ -122,7 +122,7 @@ class TortureTest {
         ClusterException.class, () -> run(new Disagreeing(List.of(answering), "")));
   }
 
-  private static TortureResult run(Target target) throws ClusterException, InterruptedException {
+  private static TortureResult run(Target target) throws InterruptedException {
     TorturePlan plan =
         new TorturePlan(
             OptionalInt.of(1), null, List.of(Fault.PARTITION), Workload.REGISTER, 1, 100);

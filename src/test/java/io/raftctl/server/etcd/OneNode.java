@@ -65,7 +65,7 @@ final class OneNode implements AutoCloseable {
   private OneNode(SortedMap<NodeId, Address> members) throws IOException {
     members.put(SELF, new Address("127.0.0.1", 1));
     MessageCounts traffic = new MessageCounts();
-    FaultControl faults = new FaultControl(SELF, Set.of(SELF), false, links, null, null, traffic);
+    FaultControl faults = new FaultControl(SELF, Set.of(SELF), false, links, null, null);
     served =
         new ServedNode(
             "test",

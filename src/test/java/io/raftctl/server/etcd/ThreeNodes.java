@@ -2,10 +2,10 @@ package io.raftctl.server.etcd;
 
 import io.grpc.ManagedChannel;
 import io.raftctl.api.Address;
+import io.raftctl.api.ClusterException;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
-import io.raftctl.server.StartException;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
@@ -38,11 +38,11 @@ public final class ThreeNodes implements AutoCloseable {
   /// Returns once all nodes know the leader and have caught up with it.
   ///
   /// @param folder gets the data directories
-  public ThreeNodes(Path folder) throws IOException, StartException {
+  public ThreeNodes(Path folder) throws IOException {
     this(folder, EtcdSettings.DEFAULT);
   }
 
-  ThreeNodes(Path folder, EtcdSettings etcd) throws IOException, StartException {
+  ThreeNodes(Path folder, EtcdSettings etcd) throws IOException {
     this.folder = folder;
     this.etcd = etcd;
     for (int port : FreePorts.choose(3)) {
@@ -52,7 +52,7 @@ public final class ThreeNodes implements AutoCloseable {
       for (NodeId node : members.keySet()) {
         servers.add(TestNodes.start(settings(node), _ -> {}));
       }
-    } catch (StartException e) {
+    } catch (ClusterException e) {
       close();
       throw e;
     }
@@ -98,7 +98,7 @@ public final class ThreeNodes implements AutoCloseable {
   /// Stops a node and starts it again.
   ///
   /// @param node its position in [#channels]
-  void restart(int node) throws StartException {
+  void restart(int node) {
     stop(node);
     NodeId id = List.copyOf(members.keySet()).get(node);
     servers.set(node, TestNodes.start(settings(id), _ -> {}));

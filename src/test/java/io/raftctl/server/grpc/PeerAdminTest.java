@@ -122,8 +122,7 @@ class PeerAdminTest {
   private PeerAdmin admin(int port) {
     Map<NodeId, Address> members = Map.of(PEER, new Address("127.0.0.1", port));
     FaultControl faults =
-        new FaultControl(
-            SELF, members.keySet(), true, new LinkFaults(SELF), null, null, new MessageCounts());
+        new FaultControl(SELF, members.keySet(), true, new LinkFaults(SELF), null, null);
     PeerAdmin admin =
         new PeerAdmin(
             new ServedNode(
@@ -143,7 +142,7 @@ class PeerAdminTest {
   }
 
   private interface Passed {
-    void to(PeerAdmin admin) throws RequestException;
+    void to(PeerAdmin admin);
   }
 
   /// The changes that may be passed on, by the names of their routes.

@@ -5,7 +5,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
-import io.raftctl.server.StartException;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.FreePorts;
@@ -26,13 +25,12 @@ final class ServedCluster implements AutoCloseable {
   private final SortedMap<String, Address> operatorPorts = new TreeMap<>();
   private final SortedMap<String, NodeServer> nodes = new TreeMap<>();
 
-  ServedCluster(Path folder, Duration electionTimeout) throws IOException, StartException {
+  ServedCluster(Path folder, Duration electionTimeout) throws IOException {
     this(folder, electionTimeout, false);
   }
 
   /// @param isPaper whether the nodes run without PreVote and CheckQuorum
-  ServedCluster(Path folder, Duration electionTimeout, boolean isPaper)
-      throws IOException, StartException {
+  ServedCluster(Path folder, Duration electionTimeout, boolean isPaper) throws IOException {
     this.isPaper = isPaper;
     this.folder = folder;
     this.electionTimeout = electionTimeout;
@@ -45,7 +43,7 @@ final class ServedCluster implements AutoCloseable {
     }
   }
 
-  void start(String id) throws StartException {
+  void start(String id) {
     NodeId node = new NodeId(id);
     NodeSettings settings =
         TestSettings.plain(

@@ -12,7 +12,6 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.Requests;
-import io.raftctl.server.StartException;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
@@ -59,11 +58,11 @@ class MovedHostTest {
         null);
   }
 
-  private NodeServer start(String id, Address listen, Consumer<String> log) throws StartException {
+  private NodeServer start(String id, Address listen, Consumer<String> log) {
     return TestNodes.start(settings(id, listen), log::accept);
   }
 
-  private NodeServer start(String id) throws StartException {
+  private NodeServer start(String id) {
     return start(id, peers.get(new NodeId(id)), _ -> {});
   }
 

@@ -6,7 +6,6 @@ import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
-import io.raftctl.server.StartException;
 import io.raftctl.server.TestServer;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
@@ -54,7 +53,7 @@ class RegistrationTest {
   }
 
   /// A node that was started with the address of the follower in `--join`.
-  private TestServer joinedAs(String id) throws StartException {
+  private TestServer joinedAs(String id) {
     return new TestServer(
         TestSettings.plain(
             "test",

@@ -119,8 +119,7 @@ class ClusterStatusTest {
             self,
             new TreeMap<>(MEMBERS),
             TestNodes.starting(self),
-            new FaultControl(
-                self, MEMBERS.keySet(), false, new LinkFaults(self), null, null, traffic),
+            new FaultControl(self, MEMBERS.keySet(), false, new LinkFaults(self), null, null),
             traffic,
             null,
             null,

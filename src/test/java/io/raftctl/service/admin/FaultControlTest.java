@@ -6,7 +6,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.Link;
 import io.raftctl.transport.LinkFaults;
-import io.raftctl.transport.MessageCounts;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ class FaultControlTest {
 
   private final LinkFaults faults = new LinkFaults(ONE);
   private final FaultControl control =
-      new FaultControl(ONE, Set.of(ONE, TWO), true, faults, null, null, new MessageCounts());
+      new FaultControl(ONE, Set.of(ONE, TWO), true, faults, null, null);
 
   /// Waits for the end of a cut that lasts longer than the short faults before it.
   private void awaitShortFaults() {

@@ -39,24 +39,23 @@ class MemberRequestTest {
     return nodes;
   }
 
-  private static MemberRequest add(String id, boolean vote) throws RequestException {
+  private static MemberRequest add(String id, boolean vote) {
     return MemberRequest.of(Map.of(id, "n" + id + ":8080"), List.of(), List.of(), vote);
   }
 
-  private static MemberRequest move(String id, String address) throws RequestException {
+  private static MemberRequest move(String id, String address) {
     return MemberRequest.of(Map.of(id, address), List.of(), List.of(), false);
   }
 
-  private static MemberRequest promote(String... ids) throws RequestException {
+  private static MemberRequest promote(String... ids) {
     return MemberRequest.of(Map.of(), List.of(ids), List.of(), false);
   }
 
-  private static MemberRequest remove(String... ids) throws RequestException {
+  private static MemberRequest remove(String... ids) {
     return MemberRequest.of(Map.of(), List.of(), List.of(ids), false);
   }
 
-  private static Configuration after(Configuration before, MemberRequest... requests)
-      throws RequestException {
+  private static Configuration after(Configuration before, MemberRequest... requests) {
     Configuration now = before;
     for (MemberRequest request : requests) {
       Configuration next = Objects.requireNonNull(request.from(now, KNOWN)).from(now);
@@ -129,8 +128,7 @@ class MemberRequestTest {
         .containsEntry(new NodeId("2"), "other:8080");
   }
 
-  private static @Nullable MembershipChange change(Configuration before, MemberRequest request)
-      throws RequestException {
+  private static @Nullable MembershipChange change(Configuration before, MemberRequest request) {
     return request.from(before, KNOWN);
   }
 

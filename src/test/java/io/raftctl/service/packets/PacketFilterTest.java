@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.packets.PacketFilter.Peer;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
@@ -39,7 +41,7 @@ class PacketFilterTest {
   @Test
   void peerOnThisMachineIsRefused() {
     assertThatThrownBy(() -> filter("127.0.0.1").block())
-        .isInstanceOf(PacketFilterException.class)
+        .isInstanceOf(RequestException.class)
         .hasMessage("cannot block packets: node 2 is on this machine, at 127.0.0.1");
   }
 
@@ -125,7 +127,7 @@ class PacketFilterTest {
     void failedBlockLeavesNoRules(String kind) throws Exception {
       String before = rules();
       assertThatThrownBy(() -> firewall(kind).block("raftctl_test", peers, 123_456))
-          .isInstanceOf(PacketFilterException.class)
+          .isInstanceOf(RequestException.class)
           .hasMessageStartingWith("cannot change the packet filter: " + kind);
       assertThat(rules()).isEqualTo(before);
       assertThat(machines.reaches(1, 2, 8080)).isTrue();
@@ -220,9 +222,9 @@ class PacketFilterTest {
       List<Peer> all = List.of(peer(2, Namespaces.address(2)));
       assertThatThrownBy(filter(powerless, () -> all, InetAddress::getAllByName)::block)
           .isInstanceOfSatisfying(
-              PacketFilterException.class,
+              RequestException.class,
               e -> {
-                assertThat(e.denied()).isTrue();
+                assertThat(e.code()).isEqualTo(ErrorCode.DENIED);
                 assertThat(e.hint()).contains("NET_ADMIN");
               });
     }

@@ -1,8 +1,8 @@
 package io.raftctl.lab.cluster.directory;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
@@ -41,7 +41,7 @@ public final class ClusterCertificates {
   }
 
   /// Makes the cluster use TLS from its next start on.
-  public void create() throws ClusterException {
+  public void create() {
     if (!exist()) {
       try {
         issue(
@@ -68,7 +68,7 @@ public final class ClusterCertificates {
 
   /// The options of a node for TLS; none if the cluster uses plain text. A node gets its
   /// certificate at its first start.
-  public List<String> options(String node) throws ClusterException {
+  public List<String> options(String node) {
     if (!exist()) {
       return List.of();
     }
@@ -106,7 +106,7 @@ public final class ClusterCertificates {
   }
 
   /// The identity of the cluster's client; null if the cluster uses plain text.
-  public @Nullable TlsIdentity client() throws ClusterException {
+  public @Nullable TlsIdentity client() {
     TlsFiles files = new TlsFiles(file(CLIENT, "crt"), file(CLIENT, "key"), authority());
     try {
       return exist() ? TlsIdentity.load(files, _ -> {}) : null;

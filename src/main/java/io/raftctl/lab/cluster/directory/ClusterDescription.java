@@ -193,6 +193,16 @@ public record ClusterDescription(
   }
 
   private ClusterDescription with(boolean ephemeral, String founders, List<NodeDescription> nodes) {
+    return with(supervisor, keeper, detached, ephemeral, founders, nodes);
+  }
+
+  private ClusterDescription with(
+      @Nullable ProcessIdentity supervisor,
+      @Nullable ProcessIdentity keeper,
+      boolean detached,
+      boolean ephemeral,
+      String founders,
+      List<NodeDescription> nodes) {
     return new ClusterDescription(
         name,
         cluster,
@@ -210,30 +220,16 @@ public record ClusterDescription(
 
   /// The same cluster, detached from its supervisor.
   public ClusterDescription detachedFromSupervisor() {
-    return new ClusterDescription(
-        name, cluster, directory, null, null, true, ephemeral, slow, paper, times, founders, nodes);
+    return with(null, null, true, ephemeral, founders, nodes);
   }
 
   public ClusterDescription withKeeper(ProcessIdentity process) {
-    return new ClusterDescription(
-        name,
-        cluster,
-        directory,
-        supervisor,
-        process,
-        detached,
-        ephemeral,
-        slow,
-        paper,
-        times,
-        founders,
-        nodes);
+    return with(supervisor, process, detached, ephemeral, founders, nodes);
   }
 
   /// The same cluster without processes.
   public ClusterDescription stopped() {
     List<NodeDescription> down = nodes.stream().map(node -> node.withProcess(null)).toList();
-    return new ClusterDescription(
-        name, cluster, directory, null, null, false, ephemeral, slow, paper, times, founders, down);
+    return with(null, null, false, ephemeral, founders, down);
   }
 }

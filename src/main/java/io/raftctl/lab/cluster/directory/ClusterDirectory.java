@@ -1,8 +1,8 @@
 package io.raftctl.lab.cluster.directory;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.api.PrivateFiles;
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
 import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -70,12 +72,8 @@ public record ClusterDirectory(Path path) {
     path = path.toAbsolutePath().normalize();
   }
 
-  public static ClusterDirectory of(Path path) {
-    return new ClusterDirectory(path);
-  }
-
   /// Creates a directory in the system's temporary folder.
-  public static ClusterDirectory temporary(String name) throws ClusterException {
+  public static ClusterDirectory temporary(String name) {
     try {
       return new ClusterDirectory(Files.createTempDirectory(TEMPORARY + name + "-"));
     } catch (IOException e) {
@@ -104,7 +102,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The credentials of the process that runs the nodes. It can control them also while Auth is on.
-  public ClientCredentials credentials() throws ClusterException {
+  public ClientCredentials credentials() {
     return ClientCredentials.of(new ClusterCertificates(path).client()).withToken(this::nodeToken);
   }
 
@@ -129,12 +127,12 @@ public record ClusterDirectory(Path path) {
   /// Makes the nodes use this program as their state machine from their next start on.
   ///
   /// @param protocol in the form of --exec-protocol
-  public void writeProgram(String command, String protocol) throws ClusterException {
+  public void writeProgram(String command, String protocol) {
     replace(PROGRAM, protocol + "\n" + command);
   }
 
   /// Makes the nodes keep the built-in store, whatever `RAFTCTL_EXEC` is at later starts.
-  public void writeStore() throws ClusterException {
+  public void writeStore() {
     replace(PROGRAM, STORE);
   }
 
@@ -144,13 +142,13 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The program that an earlier start has chosen as the state machine; null if there is none.
-  public @Nullable String program() throws ClusterException {
+  public @Nullable String program() {
     List<String> options = programOptions();
     return options.isEmpty() ? null : options.get(1);
   }
 
   /// The options of `raftctl node` for the program that is the state machine.
-  public List<String> programOptions() throws ClusterException {
+  public List<String> programOptions() {
     String program = choices().program();
     if (program == null || program.equals(STORE)) {
       return List.of();
@@ -170,7 +168,7 @@ public record ClusterDirectory(Path path) {
   /// @param tls whether the folder `tls` exists
   public record Choices(@Nullable String program, boolean tls) {}
 
-  public Choices choices() throws ClusterException {
+  public Choices choices() {
     Path file = path.resolve(PROGRAM);
     boolean tls = Files.exists(path.resolve(TLS));
     try {
@@ -183,7 +181,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Returns to earlier choices after a failed start.
-  public void restore(Choices earlier) throws ClusterException {
+  public void restore(Choices earlier) {
     Choices now = choices();
     String program = earlier.program();
     if (program != null && !program.equals(now.program())) {
@@ -206,7 +204,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes the requests and timed faults of an earlier run.
-  public void clearFaults() throws ClusterException {
+  public void clearFaults() {
     try {
       deleteTree(faults());
     } catch (IOException e) {
@@ -222,7 +220,7 @@ public record ClusterDirectory(Path path) {
   /// refused, and stays as it is.
   ///
   /// @return whether it was missing
-  public boolean prepare() throws ClusterException {
+  public boolean prepare() {
     boolean missing = Files.notExists(path);
     try {
       PrivateFiles.createDirectory(path);
@@ -255,7 +253,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The content of `cluster.json`, or nothing if the file is missing.
-  public Optional<ClusterDescription> read() throws ClusterException {
+  public Optional<ClusterDescription> read() {
     Path file = path.resolve(DESCRIPTION);
     try {
       String text = Files.readString(file);
@@ -300,13 +298,13 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  public void write(ClusterDescription description) throws ClusterException {
+  public void write(ClusterDescription description) {
     replace(DESCRIPTION, ClusterJson.write(description));
   }
 
   /// Replaces a file in one step, so that readers never see a part of it. The new content is synced
   /// first. A power failure thus leaves the old or the new content.
-  private void replace(String name, String content) throws ClusterException {
+  private void replace(String name, String content) {
     Path file = path.resolve(name);
     Path fresh = path.resolve(name + NEW);
     try {
@@ -324,41 +322,22 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  /// Computes a new description from the current one.
-  @FunctionalInterface
-  public interface Change {
-    ClusterDescription apply(ClusterDescription now) throws ClusterException;
-  }
-
   /// Changes the description under a lock. This runs on a thread of its own, because Ctrl-C
   /// interrupts the caller, and an interrupt would close the file during the write.
   ///
   /// @param missing the current description if the file is missing
-  public ClusterDescription update(Change change, ClusterDescription missing)
-      throws ClusterException {
-    CompletableFuture<ClusterDescription> done = new CompletableFuture<>();
-    Thread.ofPlatform()
-        .name("change of cluster.json")
-        .start(
-            () -> {
-              try {
-                done.complete(updated(change, missing));
-              } catch (ClusterException | RuntimeException | Error e) {
-                done.completeExceptionally(e);
-              }
-            });
+  public ClusterDescription update(
+      UnaryOperator<ClusterDescription> change, ClusterDescription missing) {
+    Executor thread = task -> Thread.ofPlatform().name("change of cluster.json").start(task);
     try {
-      return done.join();
+      return CompletableFuture.supplyAsync(() -> updated(change, missing), thread).join();
     } catch (CompletionException e) {
-      if (e.getCause() instanceof ClusterException failure) {
-        throw failure;
-      }
-      throw e;
+      throw e.getCause() instanceof ClusterException failure ? failure : e;
     }
   }
 
-  private ClusterDescription updated(Change change, ClusterDescription missing)
-      throws ClusterException {
+  private ClusterDescription updated(
+      UnaryOperator<ClusterDescription> change, ClusterDescription missing) {
     IN_PROCESS.lock();
     try (FileChannel file =
             FileChannel.open(
@@ -375,7 +354,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// The ids of the nodes with data in this directory.
-  public List<String> ids() throws ClusterException {
+  public List<String> ids() {
     try {
       List<String> ids = new ArrayList<>();
       for (Path file : list(path)) {
@@ -391,7 +370,7 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes the data of a node whose addition or restoration was undone. Its log file stays.
-  public void forget(String node) throws ClusterException {
+  public void forget(String node) {
     try {
       Files.deleteIfExists(readyFile(node));
       if (Files.exists(data(node))) {
@@ -403,16 +382,16 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes all files of the cluster, and the directory if it is empty then. Other files stay.
-  public void delete() throws ClusterException {
+  public void delete() {
     delete(_ -> true);
   }
 
   /// Deletes all files of the cluster except the output of its nodes.
-  public void deleteExceptLogs() throws ClusterException {
+  public void deleteExceptLogs() {
     delete(file -> !file.endsWith(".log"));
   }
 
-  private void delete(Predicate<String> chosen) throws ClusterException {
+  private void delete(Predicate<String> chosen) {
     clear(chosen);
     try {
       if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && list(path).isEmpty()) {
@@ -424,11 +403,11 @@ public record ClusterDirectory(Path path) {
   }
 
   /// Deletes all files of the cluster. The directory stays.
-  public void clear() throws ClusterException {
+  public void clear() {
     clear(_ -> true);
   }
 
-  private void clear(Predicate<String> chosen) throws ClusterException {
+  private void clear(Predicate<String> chosen) {
     if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }

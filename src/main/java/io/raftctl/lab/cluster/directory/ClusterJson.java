@@ -86,7 +86,7 @@ public final class ClusterJson {
       JsonObject json = JsonParser.object().from(text);
       List<NodeDescription> nodes = new ArrayList<>();
       for (Object node : json.getArray("nodes", new JsonArray())) {
-        nodes.add(readNode((JsonObject) node, ClusterDirectory.of(directory)));
+        nodes.add(readNode((JsonObject) node, new ClusterDirectory(directory)));
       }
       return new ClusterDescription(
           required(json, "name"),

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,13 +56,8 @@ public final class ClusterRegistry {
     return Path.of(home, ".local", "state", "raftctl");
   }
 
-  /// An action that needs the registry to stay unchanged, such as taking a free name.
-  public interface Locked<T extends @Nullable Object> {
-    T run() throws ClusterException;
-  }
-
   /// Runs `work` under the lock of the registry, which all processes of this user share.
-  public <T extends @Nullable Object> T locked(Locked<T> work) throws ClusterException {
+  public <T extends @Nullable Object> T locked(Supplier<T> work) {
     IN_PROCESS.lock();
     try {
       Files.createDirectories(folder);
@@ -69,7 +65,7 @@ public final class ClusterRegistry {
               FileChannel.open(
                   folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           FileLock _ = file.lock()) {
-        return work.run();
+        return work.get();
       }
     } catch (IOException e) {
       if (Thread.currentThread().isInterrupted()) {
@@ -85,7 +81,7 @@ public final class ClusterRegistry {
 
   /// All existing clusters, by name. Deletes entries that are out of date, and restores missing
   /// entries of detached clusters.
-  public List<ClusterDescription> list() throws ClusterException {
+  public List<ClusterDescription> list() {
     List<ClusterDescription> clusters = new ArrayList<>();
     for (Path entry : entries()) {
       Optional<ClusterDescription> cluster = resolve(entry);
@@ -116,8 +112,8 @@ public final class ClusterRegistry {
     return !now.equals(entry) && Files.exists(now);
   }
 
-  private void remember(ClusterDescription cluster) throws ClusterException {
-    if (ClusterDirectory.of(cluster.directory()).holdsCluster()) {
+  private void remember(ClusterDescription cluster) {
+    if (new ClusterDirectory(cluster.directory()).holdsCluster()) {
       add(cluster.name(), cluster.directory());
     }
   }
@@ -125,7 +121,7 @@ public final class ClusterRegistry {
   /// Finds clusters by name or directory. Several clusters can have the same name, in different
   /// directories. If the list has no match, this looks for a `cluster.json` in the directory, and
   /// then for running nodes.
-  public List<ClusterDescription> find(String nameOrDirectory) throws ClusterException {
+  public List<ClusterDescription> find(String nameOrDirectory) {
     Path directory = Path.of(nameOrDirectory).toAbsolutePath().normalize();
     List<ClusterDescription> found = new ArrayList<>();
     for (ClusterDescription cluster : list()) {
@@ -133,8 +129,8 @@ public final class ClusterRegistry {
         found.add(cluster);
       }
     }
-    if (found.isEmpty() && ClusterDirectory.of(directory).holdsCluster()) {
-      ClusterDirectory.of(directory).read().ifPresent(found::add);
+    if (found.isEmpty() && new ClusterDirectory(directory).holdsCluster()) {
+      new ClusterDirectory(directory).read().ifPresent(found::add);
     }
     if (found.isEmpty()) {
       for (RunningCluster running : RunningCluster.all()) {
@@ -158,7 +154,7 @@ public final class ClusterRegistry {
   /// supervisor, so a new cluster is not deleted.
   ///
   /// @return the number of deleted clusters
-  public int deleteAbandoned(Path temporary) throws ClusterException {
+  public int deleteAbandoned(Path temporary) {
     return locked(
         () -> {
           try {
@@ -186,17 +182,17 @@ public final class ClusterRegistry {
   }
 
   /// Deletes a stopped cluster with all its data.
-  public void delete(ClusterDescription cluster) throws ClusterException {
+  public void delete(ClusterDescription cluster) {
     if (cluster.running()) {
       throw ClusterException.usage(
           "the cluster " + cluster.name() + " is still running",
           "end it with: raftctl local-cluster stop " + cluster.name());
     }
-    ClusterDirectory.of(cluster.directory()).delete();
+    new ClusterDirectory(cluster.directory()).delete();
     remove(cluster.name(), cluster.directory());
   }
 
-  public void add(String name, Path directory) throws ClusterException {
+  public void add(String name, Path directory) {
     try {
       Files.createDirectories(folder);
       Files.writeString(entry(name, directory), directory + "\n");
@@ -211,7 +207,7 @@ public final class ClusterRegistry {
     drop(entry(name, directory));
   }
 
-  private List<Path> entries() throws ClusterException {
+  private List<Path> entries() {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
@@ -226,7 +222,7 @@ public final class ClusterRegistry {
   /// killed is deleted.
   private static Optional<ClusterDescription> resolve(Path entry) {
     try {
-      ClusterDirectory directory = ClusterDirectory.of(Path.of(Files.readString(entry).strip()));
+      ClusterDirectory directory = new ClusterDirectory(Path.of(Files.readString(entry).strip()));
       Optional<ClusterDescription> cluster = directory.read();
       if (cluster.filter(ClusterRegistry::abandoned).isPresent()) {
         directory.delete();

@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,13 +37,13 @@ public record Ports(int base, int nodes) {
   static final int BLOCKS_TRIED = 90;
 
   /// The first port to try if the command names none.
-  public static int defaultBase() throws ClusterException {
+  public static int defaultBase() {
     return defaultBase(System.getenv(VARIABLE));
   }
 
   /// The first port to try for a cluster whose ports nobody needs to know in advance. If the
   /// variable is set, its port is used here, too.
-  public static int randomBase() throws ClusterException {
+  public static int randomBase() {
     String wanted = System.getenv(VARIABLE);
     return wanted == null || wanted.isEmpty() ? anyBase() : defaultBase(wanted);
   }
@@ -55,7 +55,7 @@ public record Ports(int base, int nodes) {
   }
 
   /// @param wanted the value of the variable, or null
-  static int defaultBase(@Nullable String wanted) throws ClusterException {
+  static int defaultBase(@Nullable String wanted) {
     if (wanted == null || wanted.isEmpty()) {
       return DEFAULT_BASE;
     }
@@ -69,8 +69,7 @@ public record Ports(int base, int nodes) {
   }
 
   /// The first block at or after `from` whose ports are all free.
-  public static Ports firstFree(int from, int nodes, IntPredicate reserved)
-      throws ClusterException {
+  public static Ports firstFree(int from, int nodes, IntPredicate reserved) {
     for (int block = 0; block < BLOCKS_TRIED; block++) {
       Ports ports = new Ports(from + block * BLOCK, nodes);
       if (ports.valid() && ports.all().noneMatch(reserved) && ports.free()) {
@@ -86,8 +85,7 @@ public record Ports(int base, int nodes) {
   ///
   /// @param known the nodes of the cluster, running or not
   /// @param reserved whether a port is reserved, even if no process listens on it yet
-  public int freePlace(int wanted, List<NodeDescription> known, IntPredicate reserved)
-      throws ClusterException {
+  public int freePlace(int wanted, List<NodeDescription> known, IntPredicate reserved) {
     return IntStream.concat(IntStream.of(wanted), IntStream.range(0, nodes))
         .filter(i -> i < nodes && http(i) <= PORT_MAX)
         .filter(i -> known.stream().noneMatch(node -> node.port() == client(i)))

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,13 +110,13 @@ public record RunningCluster(ClusterDescription description, Path startedIn, Pat
     Path directory = data.getParent();
     if (directory == null
         || !CLUSTER.matcher(cluster).matches()
-        || !ClusterDirectory.of(directory).data(id).equals(data)
+        || !new ClusterDirectory(directory).data(id).equals(data)
         || !options.containsKey("--ready-file")) {
       return Optional.empty(); // This is another program, or a node outside of local clusters.
     }
     String address = options.getOrDefault("--listen", "");
     String http = options.getOrDefault("--http", "");
-    Path log = ClusterDirectory.of(directory).log(id);
+    Path log = new ClusterDirectory(directory).log(id);
     NodeDescription node =
         new NodeDescription(id, address, http, ProcessIdentity.of(process), data, log);
     boolean detached = !words.contains("--exit-with-stdin");
@@ -143,7 +143,7 @@ public record RunningCluster(ClusterDescription description, Path startedIn, Pat
 
   private static Optional<ClusterDescription> read(Path directory, String cluster) {
     try {
-      return ClusterDirectory.of(directory).read().filter(it -> it.cluster().equals(cluster));
+      return new ClusterDirectory(directory).read().filter(it -> it.cluster().equals(cluster));
     } catch (ClusterException e) {
       return Optional.empty(); // The processes have enough information to be stopped.
     }

@@ -1,15 +1,15 @@
 package io.raftctl.lab.cluster.observed;
 
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeReport;
-import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.NodeClient;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Sends each request to exactly one node, with a short timeout.
@@ -25,14 +25,14 @@ public record NodeProbe(Duration timeout, ClientCredentials credentials) {
   }
 
   /// @throws ClusterException if no client can use the address
-  public NodeClient at(String address) throws ClusterException {
+  public NodeClient at(String address) {
     return NodeClient.at(address, credentials, timeout);
   }
 
   /// The answer, or nothing if there is none.
-  public <T> Optional<T> ask(String address, ClusterClient.Call<T> call) {
+  public <T> Optional<T> ask(String address, Function<NodeClient, T> call) {
     try {
-      return Optional.of(call.to(at(address)));
+      return Optional.of(call.apply(at(address)));
     } catch (ClusterException e) {
       return Optional.empty();
     }
@@ -46,19 +46,18 @@ public record NodeProbe(Duration timeout, ClientCredentials credentials) {
   /// Cuts one direction of one link at the node.
   ///
   /// @param time the time after which the node ends the cut; null for none
-  public void block(String address, String from, String to, @Nullable Duration time)
-      throws ClusterException {
+  public void block(String address, String from, String to, @Nullable Duration time) {
     var _ = at(address).setLinks(true, Map.of("from", from, "to", to), time);
   }
 
   /// Heals every link at the node.
-  public void unblock(String address) throws ClusterException {
+  public void unblock(String address) {
     var _ = at(address).setLinks(false, Map.of());
   }
 
   /// Heals one direction of one link at the node. It stays cut while all links of the node are cut,
   /// as the answer says.
-  public BlockedLinks unblock(String address, String from, String to) throws ClusterException {
+  public BlockedLinks unblock(String address, String from, String to) {
     return at(address).setLinks(false, Map.of("from", from, "to", to));
   }
 

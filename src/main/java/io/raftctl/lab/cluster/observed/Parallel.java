@@ -1,6 +1,5 @@
 package io.raftctl.lab.cluster.observed;
 
-import io.raftctl.client.ClusterException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -8,13 +7,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 
 /// Runs blocking tasks at the same time.
 public final class Parallel {
-  /// The work for one item.
-  public interface Task<I, R> {
-    R run(I item) throws ClusterException;
-  }
 
   private Parallel() {}
 
@@ -22,10 +18,10 @@ public final class Parallel {
   ///
   /// @throws IllegalStateException if a task fails; tasks handle the errors that can happen in
   ///   normal operation
-  public static <I, R> List<R> map(Collection<I> items, Task<I, R> task) {
+  public static <I, R> List<R> map(Collection<I> items, Function<I, R> task) {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<R>> running =
-          items.stream().map(it -> threads.submit(() -> task.run(it))).toList();
+          items.stream().map(it -> threads.submit(() -> task.apply(it))).toList();
       List<R> results = new ArrayList<>();
       for (Future<R> result : running) {
         try {

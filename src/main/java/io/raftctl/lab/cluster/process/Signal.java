@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster.process;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public enum Signal {
       "check that /bin/sh is executable, and that this user may start more processes";
 
   /// Sends the signal. Returns false if the process has ended, or if the signal could not be sent.
-  public boolean sendTo(ProcessIdentity process) throws ClusterException {
+  public boolean sendTo(ProcessIdentity process) {
     Optional<ProcessHandle> running = process.running();
     if (running.isEmpty()) {
       return false;
@@ -47,7 +47,7 @@ public enum Signal {
   }
 
   /// Java can only end processes. The shell's `kill` can send all signals, and every system has it.
-  private boolean sendByShell(long pid) throws ClusterException {
+  private boolean sendByShell(long pid) {
     try {
       Process shell =
           new ProcessBuilder("/bin/sh", "-c", "kill -" + name() + " " + pid)

@@ -2,8 +2,6 @@ package io.raftctl.lab.linearizability.format;
 
 /// A history cannot be read. The message names the fault, and the faulty line if there is one.
 public final class HistoryException extends Exception {
-  private static final long serialVersionUID = 1;
-
   HistoryException(String what) {
     super(what);
   }

@@ -2,6 +2,7 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.node.NodeRun;
 import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.node.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
@@ -12,7 +13,6 @@ import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.service.admin.MemberRequest;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -122,7 +122,7 @@ public final class MembershipRequests {
     boolean leaderless = raft != null && raft.leader() == null;
     asking.compute(node.id(), (_, pauses) -> leaderless && pauses != null ? pauses + 1 : 0);
     if (!known(node)) {
-      ask(node);
+      ask(node, world.machines());
     }
     world.after(PAUSE_MICROS, () -> introduce(node));
   }
@@ -146,33 +146,32 @@ public final class MembershipRequests {
         : recorded.equals(node.address().toString());
   }
 
-  /// Sends the request to all nodes, up to the first one that knows a leader. Any node may be
-  /// asked, because the operator gives the addresses of the others to a node that joins or moves.
-  private void ask(SimulatedNode node) {
-    if (!joins(node) && !world.safety().members().contains(node.id())) {
+  /// Sends the request to one running node after another, until one of them has fulfilled it. Any
+  /// node may be asked, because the operator gives the addresses of the others to a node that joins
+  /// or moves.
+  private void ask(SimulatedNode node, List<SimulatedNode> others) {
+    if (others.isEmpty() || (!joins(node) && !world.safety().members().contains(node.id()))) {
+      return;
+    }
+    NodeRun asked = others.getFirst().run();
+    List<SimulatedNode> rest = others.subList(1, others.size());
+    if (asked == null) {
+      ask(node, rest);
       return;
     }
     Map<String, String> own = Map.of(node.id().value(), node.address().toString());
     MemberRequest request = MemberRequest.of(own, List.of(), List.of(), true).sentByTheNodes();
-    for (SimulatedNode asked : world.machines()) {
-      Raft raft = asked.raft();
-      if (raft != null && send(asked, request, node.incarnation()) && raft.leader() != null) {
-        return;
-      }
-    }
-  }
-
-  /// Returns false if the request is refused at once. An error of the code ends the simulation.
-  private boolean send(SimulatedNode asked, MemberRequest request, long incarnation) {
-    var answer = Objects.requireNonNull(asked.run()).services.register(request, incarnation, false);
     var _ =
-        answer.whenComplete(
-            (_, failure) -> {
-              if (failure != null) {
-                world.after(0, () -> SimulatedServices.problem(failure));
-              }
-            });
-    return !answer.isCompletedExceptionally();
+        asked
+            .services
+            .register(request, node.incarnation(), false)
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    world.after(0, () -> SimulatedServices.problem(failure));
+                    world.after(0, () -> ask(node, rest));
+                  }
+                });
   }
 
   /// The addresses of members that the leader knows and the log does not contain.

@@ -83,8 +83,6 @@ public final class SimulatedDisk implements Disk {
   /// The power failed, or the process died. The node must not catch this. The test catches it, ends
   /// the node, calls [#crash()] or [#kill()], and starts another node on the disk.
   public static final class SimulatedCrash extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     SimulatedCrash(String message) {
       super(message);
     }
@@ -93,8 +91,6 @@ public final class SimulatedDisk implements Disk {
   /// An input/output error that [#failAfter] or [#failReadAfter] has asked for. All other errors,
   /// except for [NoRoomException], are mistakes of the caller.
   public static final class InjectedError extends IOException {
-    private static final long serialVersionUID = 1;
-
     InjectedError(String message) {
       super(message);
     }

@@ -4,8 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A broken invariant. The message names it and gives details.
 public final class Violation extends RuntimeException {
-  private static final long serialVersionUID = 1;
-
   public Violation(String message) {
     super(message);
   }

@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture.count;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.RequestStatus;
@@ -50,11 +50,11 @@ public final class CounterChecker {
 
   /// Finds the outcomes of all commands of a counter. A command that has not been applied by now is
   /// cancelled, so that the value is final once the nodes agree again.
-  public void resolve(Counter counter) throws ClusterException, InterruptedException {
+  public void resolve(Counter counter) throws InterruptedException {
     resolve(counter.key(), counter.finish());
   }
 
-  void resolve(String key, List<Outcome> outcomes) throws ClusterException {
+  void resolve(String key, List<Outcome> outcomes) {
     CounterVerdict verdict = new CounterVerdict(key);
     verdicts.add(verdict);
     long acknowledged = 0;
@@ -77,7 +77,7 @@ public final class CounterChecker {
   }
 
   /// The first violation of any counter.
-  public Optional<String> violation() throws ClusterException {
+  public Optional<String> violation() {
     for (CounterVerdict verdict : verdicts) {
       for (String node : nodes.keySet()) {
         String value = held(node, verdict.key());
@@ -91,7 +91,7 @@ public final class CounterChecker {
   }
 
   /// The status of a command with an unknown outcome. If it was not applied, it is cancelled.
-  private RequestStatus status(Outcome.Indeterminate unknown) throws ClusterException {
+  private RequestStatus status(Outcome.Indeterminate unknown) {
     try {
       return client.outcome(unknown.requestId(), unknown.since(), true);
     } catch (ClusterException e) {
@@ -103,7 +103,7 @@ public final class CounterChecker {
   }
 
   /// Describes the first of these keys that has different values on two nodes.
-  public Optional<String> difference(List<String> keys) throws ClusterException {
+  public Optional<String> difference(List<String> keys) {
     for (String key : keys) {
       String first = nodes.firstKey();
       String value = held(first, key);
@@ -119,7 +119,7 @@ public final class CounterChecker {
   }
 
   /// The value of a key on this node alone; null if the key is missing.
-  private @Nullable String held(String node, String key) throws ClusterException {
+  private @Nullable String held(String node, String key) {
     try {
       ReadReply reply = Objects.requireNonNull(nodes.get(node)).read("get " + key, "stale");
       return reply.ok() ? reply.reply() : null;

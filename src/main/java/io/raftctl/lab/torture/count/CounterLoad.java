@@ -1,6 +1,5 @@
 package io.raftctl.lab.torture.count;
 
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
@@ -54,8 +53,7 @@ public final class CounterLoad implements AutoCloseable {
   }
 
   /// Waits until so many more commands are acknowledged; returns false after a timeout.
-  public boolean awaitAcknowledged(long more, Duration atMost)
-      throws ClusterException, InterruptedException {
+  public boolean awaitAcknowledged(long more, Duration atMost) throws InterruptedException {
     long wanted = acknowledged.get() + more;
     return Polling.until(atMost, () -> acknowledged.get() >= wanted);
   }

@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
-import io.raftctl.client.FileErrors;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.observed.NodeProbe;
@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
 /// Injects disk faults that need a restart of the node: failed syncs and flipped bits.
 record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random random) {
@@ -23,7 +24,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
 
   /// Fails a sync of some nodes, which ends their processes. A node that syncs too seldom keeps
   /// running.
-  Injection fail() throws ClusterException, InterruptedException {
+  Injection fail() throws InterruptedException {
     List<String> ids = targets.minority();
     List<NodeProcess> those = ids.stream().map(it -> cluster.node(it).orElseThrow()).toList();
     for (NodeProcess node : those) {
@@ -52,7 +53,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
   }
 
   /// The sync may fail before the node answers. The node is then down, and needs no other request.
-  private static void failSync(NodeProcess node, int at) throws ClusterException {
+  private static void failSync(NodeProcess node, int at) {
     if (node.state() != NodeProcess.State.DOWN) {
       node.machine().failSync(at);
     }
@@ -84,7 +85,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
 
   /// Flips bits in the files of one node, and waits until the node has restored them from the
   /// others. Only one node is damaged at a time, so that no entry loses its last intact copy.
-  Injection rot() throws ClusterException, InterruptedException {
+  Injection rot() throws InterruptedException {
     NodeProcess node = cluster.node(targets.minority().getFirst()).orElseThrow();
     int flipped = gate.count(() -> stopAndFlip(node));
     cluster.start(node);
@@ -98,7 +99,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
     return new Injection("flipped bits of stopped " + node.id(), flipped);
   }
 
-  private int stopAndFlip(NodeProcess node) throws ClusterException {
+  private int stopAndFlip(NodeProcess node) {
     cluster.stop(node, RECOVERY_TIME_MAX);
     int flips = 1 + random.nextInt(FLIPS_MAX);
     try {
@@ -108,8 +109,8 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
     }
   }
 
-  private static void await(String otherwise, Polling.Condition condition)
-      throws ClusterException, InterruptedException {
+  private static void await(String otherwise, BooleanSupplier condition)
+      throws InterruptedException {
     if (!Polling.until(RECOVERY_TIME_MAX, condition)) {
       throw ClusterException.negative(
           "within " + RECOVERY_TIME_MAX.toSeconds() + "s " + otherwise, "");

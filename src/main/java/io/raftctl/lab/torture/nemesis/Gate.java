@@ -1,6 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
+import java.util.function.IntSupplier;
 
 /// Stops the injection of faults when this process shuts down.
 ///
@@ -9,27 +10,21 @@ import io.raftctl.client.ClusterException;
 public final class Gate {
   private boolean closed; // Guarded by this.
 
-  /// Injects a fault, and returns the number of its effects.
-  @FunctionalInterface
-  public interface CountingInjector {
-    int run() throws ClusterException;
-  }
-
   /// Runs `injector` unless the gate is closed.
   ///
   /// @throws ClusterException if the gate is closed
-  public synchronized void pass(Repeater.Request injector) throws ClusterException {
+  public synchronized void pass(Runnable injector) {
     requireOpen();
-    injector.send();
+    injector.run();
   }
 
   /// The same for a fault whose effects are known at once.
-  public synchronized int count(CountingInjector injector) throws ClusterException {
+  public synchronized int count(IntSupplier injector) {
     requireOpen();
-    return injector.run();
+    return injector.getAsInt();
   }
 
-  private void requireOpen() throws ClusterException {
+  private void requireOpen() {
     if (closed) {
       throw ClusterException.unavailable(
           "no fault is injected, since this process is shutting down", "");

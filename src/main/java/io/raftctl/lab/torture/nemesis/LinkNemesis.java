@@ -1,6 +1,5 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -15,7 +14,7 @@ record LinkNemesis(
     TargetNodes targets,
     Gate gate,
     Random random) {
-  Injection partition() throws ClusterException, InterruptedException {
+  Injection partition() throws InterruptedException {
     List<String> those = targets.minority();
     List<String> others = new ArrayList<>(nodes.get());
     others.removeAll(those);

@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture.nemesis;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.cluster.MachineFaultsClient.FaultEffects;
@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -40,20 +41,14 @@ record MachineNemesis(
 
   private static final String FILLER = "x".repeat(64 << 10);
 
-  /// Starts a fault of one node.
-  @FunctionalInterface
-  private interface Injector {
-    void inject(MachineFaultsClient machine) throws ClusterException;
-  }
-
-  Injection slow() throws ClusterException, InterruptedException {
+  Injection slow() throws InterruptedException {
     List<MachineFaultsClient> those = minority();
     Duration by = Duration.ofMillis(random.nextInt(SLOW_MILLIS_MIN, SLOW_MILLIS_MAX));
     LongSupplier slowed = inject(those, it -> it.slowSync(by), FaultEffects::syncsSlowed);
     return end(those, "slowed syncs of %s by %d ms".formatted(names(those), by.toMillis()), slowed);
   }
 
-  Injection full() throws ClusterException, InterruptedException {
+  Injection full() throws InterruptedException {
     List<MachineFaultsClient> those = minority();
     LongSupplier refused =
         inject(those, MachineFaultsClient::fillDisk, FaultEffects::writesRefused);
@@ -64,7 +59,7 @@ record MachineNemesis(
     return end(those, "filled the disk of " + names(those), refused);
   }
 
-  Injection clock() throws ClusterException, InterruptedException {
+  Injection clock() throws InterruptedException {
     List<MachineFaultsClient> those = minority();
     if (random.nextBoolean()) {
       Duration by = Duration.ofMillis(1 + random.nextInt(JUMP_MILLIS_MAX));
@@ -79,11 +74,11 @@ record MachineNemesis(
   }
 
   /// If the clock may have jumped, the request has succeeded: another one could make it jump again.
-  private static void jump(MachineFaultsClient machine, Duration by) throws ClusterException {
+  private static void jump(MachineFaultsClient machine, Duration by) {
     try {
       machine.jumpClock(by);
     } catch (ClusterException e) {
-      if (e.problem().code() != ErrorCode.INDETERMINATE) {
+      if (!e.is(ErrorCode.INDETERMINATE)) {
         throw e;
       }
     }
@@ -100,7 +95,7 @@ record MachineNemesis(
   /// Waits for the duration of a fault, and then ends all faults of the nodes. A node may be too
   /// busy to answer at once, and its faults must not last into the next round.
   private Injection end(List<MachineFaultsClient> machines, String action, LongSupplier effects)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     targets.waitRandomTime();
     List<MachineFaultsClient> left = new ArrayList<>(machines);
     if (!Polling.until(
@@ -117,14 +112,15 @@ record MachineNemesis(
   /// Starts a fault, and returns a counter of its effects. A node that does not answer now or later
   /// counts as 0.
   private LongSupplier inject(
-      List<MachineFaultsClient> machines, Injector injector, ToLongFunction<FaultEffects> what)
-      throws ClusterException {
+      List<MachineFaultsClient> machines,
+      Consumer<MachineFaultsClient> injector,
+      ToLongFunction<FaultEffects> what) {
     Map<MachineFaultsClient, Long> before = new LinkedHashMap<>();
     for (MachineFaultsClient machine : machines) {
       machine.effects().ifPresent(now -> before.put(machine, what.applyAsLong(now)));
     }
     for (MachineFaultsClient machine : machines) {
-      gate.pass(() -> Repeater.USUAL.send(() -> injector.inject(machine)));
+      gate.pass(() -> Repeater.USUAL.send(() -> injector.accept(machine)));
     }
     return () -> {
       long effects = 0;

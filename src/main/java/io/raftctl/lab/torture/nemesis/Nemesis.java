@@ -1,9 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
-
 /// Injects a fault and heals it. After that the cluster must recover by itself.
 @FunctionalInterface
 public interface Nemesis {
-  Injection inject(Fault fault) throws ClusterException, InterruptedException;
+  Injection inject(Fault fault) throws InterruptedException;
 }

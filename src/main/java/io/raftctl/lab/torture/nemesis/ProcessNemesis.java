@@ -1,9 +1,9 @@
 package io.raftctl.lab.torture.nemesis;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Members;
 import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
@@ -61,7 +61,7 @@ public final class ProcessNemesis implements Nemesis {
   }
 
   @Override
-  public Injection inject(Fault fault) throws ClusterException, InterruptedException {
+  public Injection inject(Fault fault) throws InterruptedException {
     return switch (fault) {
       case KILL -> kill();
       case PAUSE -> pause();
@@ -82,7 +82,7 @@ public final class ProcessNemesis implements Nemesis {
   }
 
   /// Kills a minority, or sometimes all nodes, as in a power failure.
-  private Injection kill() throws ClusterException, InterruptedException {
+  private Injection kill() throws InterruptedException {
     List<String> those = random.nextInt(4) == 0 ? targets.shuffled() : targets.minority();
     int killed = 0;
     for (NodeProcess node : nodes(those)) {
@@ -95,7 +95,7 @@ public final class ProcessNemesis implements Nemesis {
     return new Injection("killed " + TargetNodes.names(those), killed);
   }
 
-  private Injection pause() throws ClusterException, InterruptedException {
+  private Injection pause() throws InterruptedException {
     List<String> those = targets.minority();
     int paused = 0;
     for (NodeProcess node : nodes(those)) {
@@ -109,7 +109,7 @@ public final class ProcessNemesis implements Nemesis {
   }
 
   /// Flips bits only if another node has a copy of the data.
-  private Injection disk() throws ClusterException, InterruptedException {
+  private Injection disk() throws InterruptedException {
     return switch (random.nextInt(cluster.ids().size() == 1 ? 3 : 4)) {
       case 0 -> machines.slow();
       case 1 -> machines.full();
@@ -118,7 +118,7 @@ public final class ProcessNemesis implements Nemesis {
     };
   }
 
-  private Injection restart() throws ClusterException {
+  private Injection restart() {
     List<String> order = targets.shuffled();
     int restarted = 0;
     for (NodeProcess node : nodes(order)) {
@@ -140,7 +140,7 @@ public final class ProcessNemesis implements Nemesis {
 
   /// Replaces a node by a new one, and waits until the new node is a voter. If the others have a
   /// majority without the old node, it is killed first with a probability of one half.
-  private Injection replace() throws ClusterException, InterruptedException {
+  private Injection replace() throws InterruptedException {
     int size = cluster.nodes().size();
     if (size == 1) {
       return new Injection("did not replace the only node", 0);
@@ -160,13 +160,13 @@ public final class ProcessNemesis implements Nemesis {
     return new Injection("replaced " + (dead ? "dead " : "") + gone.id() + " by " + id, 1);
   }
 
-  private void replace(NodeProcess gone, String id) throws ClusterException {
+  private void replace(NodeProcess gone, String id) {
     gone.expectEnd(); // A removed node ends by itself.
     client.changeMembers(new Members.Change(List.of(), List.of(), List.of(gone.id())));
     cluster.members().replace(gone, id);
   }
 
-  private boolean votes(String id) throws ClusterException {
+  private boolean votes(String id) {
     return client.members().members().stream()
         .anyMatch(member -> member.id().equals(id) && member.votes());
   }

@@ -1,7 +1,6 @@
 package io.raftctl.lab.torture.nemesis;
 
 import io.raftctl.api.Observation;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.MachineFaultsClient;
 import java.util.List;
@@ -15,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Injects faults into remote nodes by requests to them: blocked links, disk faults and clock
 /// faults. Processes are never killed, because this process could not start them again.
 public final class RemoteNemesis implements Nemesis {
+  private static final List<Fault> OF_MACHINES = List.of(Fault.DISK, Fault.CLOCK);
+
   private final LinkNemesis links;
   private final MachineNemesis machines;
   private final Random random;
@@ -74,11 +75,7 @@ public final class RemoteNemesis implements Nemesis {
 
   private static String refusal(Fault fault, List<Fault> possible) {
     String why =
-        switch (fault) {
-          case KILL, PAUSE, RESTART, MEMBERSHIP -> "it needs processes on this machine";
-          case DISK, CLOCK -> "it needs --operators";
-          case PARTITION -> throw new AssertionError("links can always be blocked");
-        };
+        OF_MACHINES.contains(fault) ? "it needs --operators" : "it needs processes on this machine";
     return "--nemesis %s is not possible with -e: %s; choose from %s"
         .formatted(
             fault.word(),
@@ -87,13 +84,12 @@ public final class RemoteNemesis implements Nemesis {
   }
 
   @Override
-  public Injection inject(Fault fault) throws ClusterException, InterruptedException {
+  public Injection inject(Fault fault) throws InterruptedException {
     return switch (fault) {
       case PARTITION -> links.partition();
       case DISK -> random.nextBoolean() ? machines.slow() : machines.full();
       case CLOCK -> machines.clock();
-      case KILL, PAUSE, RESTART, MEMBERSHIP ->
-          throw new AssertionError(fault + " is impossible for remote nodes");
+      default -> throw new AssertionError(fault + " is impossible for remote nodes");
     };
   }
 }

@@ -1,6 +1,6 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.ClusterLinks;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,17 +15,17 @@ public record RepeatedLinks(ClusterLinks links, Repeater repeater) {
   }
 
   /// Blocks all messages from each node of `from` to each node of `to`.
-  void cut(List<String> from, List<String> to) throws ClusterException {
+  void cut(List<String> from, List<String> to) {
     List<Direction> left = new ArrayList<>();
     from.forEach(sender -> to.forEach(receiver -> left.add(new Direction(sender, receiver))));
     repeater.send(() -> cutAndRemove(left));
   }
 
-  private void cutAndRemove(List<Direction> left) throws ClusterException {
+  private void cutAndRemove(List<Direction> left) {
     String failure = "";
     for (Direction link : List.copyOf(left)) {
       try {
-        links.cut(List.of(link.from), List.of(link.to), false);
+        links.cut(List.of(link.from), List.of(link.to), false, null);
         left.remove(link);
       } catch (ClusterException e) {
         failure = e.getMessage();
@@ -37,7 +37,7 @@ public record RepeatedLinks(ClusterLinks links, Repeater repeater) {
     }
   }
 
-  public void heal() throws ClusterException {
+  public void heal() {
     repeater.send(links::heal);
   }
 

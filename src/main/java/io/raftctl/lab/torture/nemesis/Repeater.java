@@ -1,6 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
+import io.raftctl.client.ClusterClient;
 import java.time.Duration;
 
 /// Repeats requests that may safely arrive twice, because a busy node may answer late.
@@ -9,39 +10,22 @@ import java.time.Duration;
 public record Repeater(Duration time) {
   public static final Repeater USUAL = new Repeater(Duration.ofSeconds(20));
 
-  private static final long POLL_MILLIS = 100;
-
-  /// A request to one or more nodes.
-  @FunctionalInterface
-  public interface Request {
-    void send() throws ClusterException;
-  }
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /// Returns once the request has succeeded.
   ///
   /// @throws ClusterException the last failure, if the time is over or this thread is interrupted
-  public void send(Request request) throws ClusterException {
+  public void send(Runnable request) {
     long deadline = System.nanoTime() + time.toNanos();
     while (true) {
       try {
-        request.send();
+        request.run();
         return;
       } catch (ClusterException e) {
-        if (System.nanoTime() >= deadline || !pause()) {
+        if (System.nanoTime() >= deadline || !ClusterClient.pause(PAUSE)) {
           throw e;
         }
       }
-    }
-  }
-
-  /// Returns false if this thread is interrupted.
-  private static boolean pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture.watch;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
@@ -68,7 +68,7 @@ final class Watcher implements AutoCloseable {
   }
 
   private synchronized void failed(ClusterException failure) {
-    if (failure.problem().code() != ErrorCode.UNAVAILABLE) {
+    if (!failure.is(ErrorCode.UNAVAILABLE)) {
       end = failure;
     }
   }

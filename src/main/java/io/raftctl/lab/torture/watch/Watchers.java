@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture.watch;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;
@@ -65,7 +65,7 @@ public final class Watchers implements AutoCloseable {
   }
 
   /// Begins the first watches. The keys may be written after this call.
-  public void begin() throws ClusterException, InterruptedException {
+  public void begin() throws InterruptedException {
     long revision = store.revision();
     for (int i = 0; i < FIRST_WATCHERS; i++) {
       add(revision);
@@ -97,7 +97,7 @@ public final class Watchers implements AutoCloseable {
   /// Compacts the whole history, and from then on regularly. No fault may be active yet.
   ///
   /// @throws ClusterException if a watch does not get past the compaction
-  public void startCompactions() throws ClusterException, InterruptedException {
+  public void startCompactions() throws InterruptedException {
     awaitChanges(store.range(Request.Range.of(all), false));
     long revision = store.revision();
     var _ = store.write(new Request.Compact(revision));
@@ -137,7 +137,7 @@ public final class Watchers implements AutoCloseable {
   }
 
   /// The first violation, once all faults are healed and the clients have stopped.
-  public Optional<String> violation() throws ClusterException, InterruptedException {
+  public Optional<String> violation() throws InterruptedException {
     compactor.interrupt();
     compactor.join();
     StoreClient.Pairs stored = store.read(Request.Range.of(all), false);
@@ -163,18 +163,18 @@ public final class Watchers implements AutoCloseable {
 
   /// Whether the store has dropped a revision by itself. At a high rate, a fault may last longer
   /// than the history. The compactions here stop at a watch that has ended.
-  private boolean isDropped(long revision) throws ClusterException {
+  private boolean isDropped(long revision) {
     long newest = store.revision();
     try (WatchFeed feed = store.watch(all, Math.min(revision, newest), false)) {
       var _ = feed.take();
       return false;
     } catch (ClusterException e) {
-      return e.problem().code() == ErrorCode.NEGATIVE;
+      return e.is(ErrorCode.NEGATIVE);
     }
   }
 
   /// Waits until each watch has passed the last changes of its keys.
-  private void awaitChanges(List<KeyValue> pairs) throws ClusterException, InterruptedException {
+  private void awaitChanges(List<KeyValue> pairs) throws InterruptedException {
     await(
         watcher ->
             pairs.stream()
@@ -185,8 +185,7 @@ public final class Watchers implements AutoCloseable {
   }
 
   /// Waits until each watch has passed its revision, or has ended.
-  private void await(ToLongFunction<Watcher> revision)
-      throws ClusterException, InterruptedException {
+  private void await(ToLongFunction<Watcher> revision) throws InterruptedException {
     for (Watcher watcher : watchers) {
       long wanted = revision.applyAsLong(watcher);
       if (!Polling.until(

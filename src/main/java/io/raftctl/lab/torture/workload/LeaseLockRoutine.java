@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture.workload;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.lab.linearizability.Operation.Function;
@@ -83,12 +83,12 @@ final class LeaseLockRoutine extends Routine {
     }
   }
 
-  private Candidate candidate(String key) throws ClusterException {
+  private Candidate candidate(String key) {
     return new Candidate(key + "-lock", Bytes.EMPTY, TTL, store);
   }
 
   private boolean hasWon(Candidate candidate, String key, Duration atMost)
-      throws ClusterException, InterruptedException {
+      throws InterruptedException {
     boolean won = candidate.awaitVictory(atMost);
     if (won) {
       tokens.lockAcquired(key, candidate.fence(), candidate.victory());
@@ -117,7 +117,7 @@ final class LeaseLockRoutine extends Routine {
         refused(key, token, (Range) done.results().getFirst(), call);
       }
     } catch (ClusterException e) {
-      boolean unknown = e.problem().code() == ErrorCode.INDETERMINATE;
+      boolean unknown = e.is(ErrorCode.INDETERMINATE);
       Result result = unknown ? Result.UNKNOWN : Result.FAILED;
       client.record(Function.PUT, key, Value.of(value), Value.ABSENT, call, result);
     }

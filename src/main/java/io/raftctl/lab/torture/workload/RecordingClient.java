@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture.workload;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.store.StoreClient;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.torture.workload;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.linearizability.Operation.Function;
 import io.raftctl.lab.linearizability.Operation.Result;
@@ -100,7 +100,7 @@ public final class Workers implements AutoCloseable {
   /// Creates the objects and starts the clients.
   ///
   /// @throws ClusterException if an object cannot be created
-  public void start() throws ClusterException, InterruptedException {
+  public void start() throws InterruptedException {
     if (watchers != null) {
       watchers.begin();
     }
@@ -128,14 +128,13 @@ public final class Workers implements AutoCloseable {
   }
 
   /// Creates a register, and records its first value.
-  private void makeRegister(String key, String value)
-      throws ClusterException, InterruptedException {
+  private void makeRegister(String key, String value) throws InterruptedException {
     long call = first.now();
     make(key, value);
     first.record(Function.PUT, key, Value.of(value), Value.ABSENT, call, Result.DONE);
   }
 
-  private void make(String key, String value) throws ClusterException, InterruptedException {
+  private void make(String key, String value) throws InterruptedException {
     for (int i = 0; i < TRIES; i++) {
       if (first.submitAndResolve("put " + key + " " + value).done()) {
         return;
@@ -162,7 +161,7 @@ public final class Workers implements AutoCloseable {
   /// Stops the clients, and waits until all their operations have ended.
   ///
   /// @throws ClusterException if the quiet key of the watches cannot be written
-  public void finish() throws ClusterException, InterruptedException {
+  public void finish() throws InterruptedException {
     stopped = true;
     for (Thread thread : threads) {
       thread.join();
@@ -176,7 +175,7 @@ public final class Workers implements AutoCloseable {
   /// the last events of the watches.
   ///
   /// @throws ClusterException if an object cannot be read
-  public void readBack() throws ClusterException, InterruptedException {
+  public void readBack() throws InterruptedException {
     for (String key : keys) {
       if (!isAnswered(key)) {
         throw ClusterException.negative(

@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
@@ -29,15 +29,15 @@ class ClusterCertificatesTest {
         .isThrownBy(this::start)
         .withMessage("cannot make a certificate for node 2: there is no file " + tls + "/ca.key")
         .satisfies(e -> assertThat(e.problem().hint()).isEqualTo("restore the files in " + tls));
-    ClusterDescription failed = ClusterDirectory.of(folder.resolve("demo")).read().orElseThrow();
+    ClusterDescription failed = new ClusterDirectory(folder.resolve("demo")).read().orElseThrow();
     assertThat(failed.running()).as("node 1 ended").isFalse();
   }
 
-  private LocalCluster start() throws ClusterException {
+  private LocalCluster start() {
     ClusterPlan plan =
         new ClusterPlan(
             "demo",
-            ClusterDirectory.of(folder.resolve("demo")),
+            new ClusterDirectory(folder.resolve("demo")),
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,

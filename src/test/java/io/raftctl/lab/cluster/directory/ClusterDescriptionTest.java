@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class ClusterDescriptionTest {
 
   private static NodeDescription node(int id) {
     return NodeDescription.in(
-        ClusterDirectory.of(DIRECTORY), String.valueOf(id), new Ports(7001, 10), id - 1);
+        new ClusterDirectory(DIRECTORY), String.valueOf(id), new Ports(7001, 10), id - 1);
   }
 
   @Test
@@ -152,7 +152,7 @@ class ClusterDescriptionTest {
     Ports ports = new Ports(29_011, 10);
     List<NodeDescription> known = new ArrayList<>();
     for (int place : new int[] {0, 2, 3}) {
-      known.add(NodeDescription.in(ClusterDirectory.of(DIRECTORY), "x" + place, ports, place));
+      known.add(NodeDescription.in(new ClusterDirectory(DIRECTORY), "x" + place, ports, place));
     }
     assertThat(ports.freePlace(5, known, port -> false)).isEqualTo(5);
     assertThat(ports.freePlace(3, known, port -> false)).isEqualTo(1);

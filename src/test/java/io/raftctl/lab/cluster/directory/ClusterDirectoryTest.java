@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.observed.Parallel;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +39,7 @@ class ClusterDirectoryTest {
   /// The first write of `cluster.json` was interrupted by a kill or a power failure.
   @Test
   void interruptedFirstWriteDoesNotPreventAStart() throws Exception {
-    ClusterDirectory directory = ClusterDirectory.of(folder);
+    ClusterDirectory directory = new ClusterDirectory(folder);
     Files.writeString(folder.resolve("cluster.json.new"), "{\"name\": \"de");
 
     assertThat(directory.prepare()).as("was missing").isFalse();
@@ -52,7 +54,7 @@ class ClusterDirectoryTest {
   void copyOfARunningClusterIsStopped() throws Exception {
     ProcessIdentity us = ProcessIdentity.of(ProcessHandle.current());
     Path original = Files.createDirectories(folder.resolve("original"));
-    ClusterDirectory directory = ClusterDirectory.of(original);
+    ClusterDirectory directory = new ClusterDirectory(original);
     NodeDescription node =
         new NodeDescription("1", "a:1", "a:2", us, directory.data("1"), directory.log("1"));
     directory.write(
@@ -73,10 +75,10 @@ class ClusterDirectoryTest {
     Files.copy(original.resolve("cluster.json"), copy.resolve("cluster.json"));
 
     assertThat(directory.read()).hasValueSatisfying(it -> assertThat(it.running()).isTrue());
-    assertThat(ClusterDirectory.of(copy).read())
+    assertThat(new ClusterDirectory(copy).read())
         .hasValueSatisfying(it -> assertThat(it.running()).isFalse());
     Files.delete(original.resolve("cluster.json"));
-    assertThat(ClusterDirectory.of(copy).read())
+    assertThat(new ClusterDirectory(copy).read())
         .hasValueSatisfying(it -> assertThat(it.running()).isTrue());
   }
 
@@ -84,7 +86,7 @@ class ClusterDirectoryTest {
   void failedWriteLeavesNoFile() throws Exception {
     Files.createDirectories(folder.resolve("cluster.json/in-the-way"));
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(() -> ClusterDirectory.of(folder).write(description()))
+        .isThrownBy(() -> new ClusterDirectory(folder).write(description()))
         .withMessageStartingWith("cannot write " + folder.resolve("cluster.json"));
     assertThat(folder).isDirectoryNotContaining("glob:**/*.new");
   }
@@ -93,7 +95,7 @@ class ClusterDirectoryTest {
   @Test
   void emptyProgramIsNotTheBuiltInStore() throws Exception {
     Path program = Files.createFile(folder.resolve("program"));
-    ClusterDirectory directory = ClusterDirectory.of(folder);
+    ClusterDirectory directory = new ClusterDirectory(folder);
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(directory::programOptions)
         .withMessage(program + " is damaged");
@@ -109,8 +111,8 @@ class ClusterDirectoryTest {
   /// As when both find that the supervisor of an ephemeral cluster was killed.
   @Test
   void twoProcessesCanDeleteTheSameCluster() throws Exception {
-    ClusterDirectory directory = ClusterDirectory.of(folder.resolve("demo"));
-    Parallel.Task<ClusterDirectory, Boolean> deletion =
+    ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
+    Function<ClusterDirectory, Boolean> deletion =
         it -> {
           it.delete();
           return true;
@@ -129,10 +131,10 @@ class ClusterDirectoryTest {
   @Timeout(value = 20, threadMode = SEPARATE_THREAD)
   void errorDuringAChangeReachesTheCaller() {
     Error error = new OutOfMemoryError("unable to create native thread");
-    ClusterDirectory.Change failing =
+    UnaryOperator<ClusterDescription> failing =
         _ -> {
           throw error;
         };
-    assertThatThrownBy(() -> ClusterDirectory.of(folder).update(failing, null)).hasCause(error);
+    assertThatThrownBy(() -> new ClusterDirectory(folder).update(failing, null)).hasCause(error);
   }
 }

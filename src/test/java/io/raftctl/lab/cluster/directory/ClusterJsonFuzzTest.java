@@ -34,7 +34,7 @@ class ClusterJsonFuzzTest {
 
   private static NodeDescription node(int id) {
     return NodeDescription.in(
-        ClusterDirectory.of(PLACE), String.valueOf(id), new Ports(7001, 3), id - 1);
+        new ClusterDirectory(PLACE), String.valueOf(id), new Ports(7001, 3), id - 1);
   }
 
   @Test

@@ -108,7 +108,7 @@ class ClusterRegistryTest {
   void detachedClusterIsDeletedOnlyIfItsNodesHaveCrashed() throws Exception {
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     Path temporary = folder.resolve("tmp");
-    ClusterDirectory directory = ClusterDirectory.of(temporary.resolve("raftctl-demo-1"));
+    ClusterDirectory directory = new ClusterDirectory(temporary.resolve("raftctl-demo-1"));
     write(registry, "demo", directory.path(), null, true);
     ClusterDescription killed = directory.read().orElseThrow().detachedFromSupervisor();
     directory.write(killed);
@@ -169,8 +169,8 @@ class ClusterRegistryTest {
             NodeTimes.UNKNOWN,
             "",
             List.of(node));
-    ClusterDirectory.of(directory).write(cluster);
-    assertThat(ClusterDirectory.of(directory).read()).contains(cluster);
+    new ClusterDirectory(directory).write(cluster);
+    assertThat(new ClusterDirectory(directory).read()).contains(cluster);
     registry.add(name, directory);
   }
 }

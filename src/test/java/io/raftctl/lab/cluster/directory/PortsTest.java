@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

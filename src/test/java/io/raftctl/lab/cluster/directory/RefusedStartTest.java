@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
@@ -24,7 +24,7 @@ class RefusedStartTest {
   @BeforeEach
   void chooseDirectories() {
     registry = new ClusterRegistry(folder.resolve("state"));
-    directory = ClusterDirectory.of(folder.resolve("demo"));
+    directory = new ClusterDirectory(folder.resolve("demo"));
   }
 
   private ClusterPlan plan(String name, boolean ephemeral) {
@@ -34,11 +34,10 @@ class RefusedStartTest {
 
   /// As with `--exec`.
   private static LocalCluster.Preparation program(String command) {
-    return cluster -> ClusterDirectory.of(cluster.directory()).writeProgram(command, "lines");
+    return cluster -> new ClusterDirectory(cluster.directory()).writeProgram(command, "lines");
   }
 
-  private LocalCluster start(NodeProgram node, LocalCluster.Preparation preparation)
-      throws ClusterException {
+  private LocalCluster start(NodeProgram node, LocalCluster.Preparation preparation) {
     return LocalCluster.start(plan("demo", false), registry, node, preparation);
   }
 

@@ -47,8 +47,6 @@ class MachineNemesisTest {
     String address = node.endpoint().toString();
     Random shortest =
         new Random(1) {
-          private static final long serialVersionUID = 1;
-
           @Override
           public int nextInt(int origin, int bound) {
             return origin;

@@ -3,7 +3,7 @@ package io.raftctl.lab.torture.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftctl.client.ClusterException;
+import io.raftctl.api.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
@@ -36,20 +36,20 @@ class ProcessNemesisTest {
 
   @TempDir private Path folder;
 
-  private LocalCluster start() throws ClusterException {
+  private LocalCluster start() {
     return start(ShellNode.readyThenWaiting());
   }
 
-  private LocalCluster start(ShellNode program) throws ClusterException {
+  private LocalCluster start(ShellNode program) {
     ClusterPlan plan =
         new ClusterPlan(
             "demo", directory(), OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    return LocalCluster.start(plan, registry, program);
+    return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }
 
   private ClusterDirectory directory() {
-    return ClusterDirectory.of(folder.resolve("demo"));
+    return new ClusterDirectory(folder.resolve("demo"));
   }
 
   /// The cluster refuses a removed node for good. Its data stay.

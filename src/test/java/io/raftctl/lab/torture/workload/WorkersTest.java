@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.api.Address;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
-import io.raftctl.client.ClusterException;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.lab.linearizability.Checker;
@@ -63,7 +62,7 @@ class WorkersTest {
         workload, PREFIX, 1_000, endpoints, recorder, new ResponseTimeline(), new Random(1));
   }
 
-  private List<String> keysInTheStore() throws ClusterException {
+  private List<String> keysInTheStore() {
     return others.read("keys " + PREFIX).reply().lines().toList();
   }
 

@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster.process;
+package io.raftctl.api;
 
 /// An action that runs at the end of this process, unless it is unset before.
 public record AtExit(Thread work) {

@@ -1,4 +1,4 @@
-package io.raftctl.cli.terminal;
+package io.raftctl.api;
 
 import java.util.ArrayList;
 import java.util.Arrays;

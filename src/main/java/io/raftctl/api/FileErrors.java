@@ -1,7 +1,5 @@
-package io.raftctl.client;
+package io.raftctl.api;
 
-import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
