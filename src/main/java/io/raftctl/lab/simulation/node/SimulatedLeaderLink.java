@@ -78,17 +78,14 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     Address address = node.addressOf(leader);
     SimulatedNode there = address == null ? null : world.at(address);
     NodeRun asked = there == null ? null : there.run();
-    return asked == null
-        ? CompletableFuture.completedFuture(false)
-        : asked.services.register(change, incarnation, true);
+    return asked == null ? unreachable() : asked.services.register(change, incarnation, true);
   }
 
   <A> CompletableFuture<A> send(
       Forwarding to, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
     NodeRun leader = world.node(to.leader()).run();
     if (leader == null) {
-      return CompletableFuture.failedFuture(
-          new RequestException(ErrorCode.UNAVAILABLE, "the leader cannot be reached", ""));
+      return unreachable();
     }
     world.coverage().reach(Mark.REQUEST_PASSED_ON);
     CompletableFuture<A> answer = new CompletableFuture<>();
@@ -113,5 +110,10 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
     world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);
     run.services.after(caller.timeout(), broken);
     return answer;
+  }
+
+  private static <A> CompletableFuture<A> unreachable() {
+    return CompletableFuture.failedFuture(
+        new RequestException(ErrorCode.UNAVAILABLE, "the leader cannot be reached", ""));
   }
 }
