@@ -315,8 +315,6 @@
                 <sourceDirectory>${project.basedir}/proto</sourceDirectory>
               </sourceDirectories>
               <outputDirectory>${generated}/protobuf</outputDirectory>
-              <!-- Compiled apart from our own code, which is held to stricter rules. -->
-              <registerAsCompilationRoot>false</registerAsCompilationRoot>
               <binaryMavenPlugins>
                 <binaryMavenPlugin>
                   <groupId>io.grpc</groupId>
@@ -457,6 +455,10 @@
           <execution>
             <id>default-compile</id>
             <configuration>
+              <!-- The generated code is a source root too, so that IDEs find it. It is compiled above. -->
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.sourceDirectory}</compileSourceRoot>
+              </compileSourceRoots>
               <excludes>
                 <exclude>io/raftctl/Launch.java</exclude>
               </excludes>

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The table of `docs/develop/mutants.md`: the known bugs and their mutants.
+/// The table of `src/mutants/README.md`: the known bugs and their mutants.
 final class BugTable {
   private static final String HEAD =
       """

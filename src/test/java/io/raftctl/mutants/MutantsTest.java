@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks that each mutant applies to the present source, and that `docs/develop/mutants.md` lists
+/// Checks that each mutant applies to the present source, and that `src/mutants/README.md` lists
 /// all known bugs with their mutants. [MutantRun] checks that tests catch the mutants.
 ///
 /// This writes the table of the page:
@@ -55,7 +55,7 @@ class MutantsTest {
 
   @Test
   void pageHasTheTableOfTheFiles() throws IOException {
-    Path page = tester.root().resolve("docs/develop/mutants.md");
+    Path page = tester.root().resolve("src/mutants/README.md");
     String updated = BugTable.update(Files.readString(page), KnownBug.all(tester.root()), mutants);
     GeneratedFile.check(page, updated, "raftctl.mutants.table");
   }
