@@ -222,9 +222,9 @@ public final class NodeServer implements AutoCloseable {
       taken.push(() -> releasePackets(packets));
     }
     if (program != null) {
-      ProgramWatch watch = new ProgramWatch(served, program, admin, log::warn);
-      taken.push(watch::close);
-      watch.start();
+      ProgramHealthCheck check = new ProgramHealthCheck(served, program, admin, log::warn);
+      taken.push(check::close);
+      check.start();
     }
     introduce(served, admin);
     taken.push(this::handOver);

@@ -10,13 +10,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Watches the program that is the state machine of this node. It reports a program that does not
+/// Checks the program that is the state machine of this node. It reports a program that does not
 /// answer, and compares its replies with those of the leader's program.
 ///
 /// A follower asks the leader four times a second for new replies, at eight bytes an entry. Each
 /// program is thus compared with the leader's, and two programs that agree with the leader's agree
 /// with each other. Replies that the leader has dropped ([Replies#SIZE] entries later) are skipped.
-final class ProgramWatch implements AutoCloseable {
+final class ProgramHealthCheck implements AutoCloseable {
   private static final long PAUSE_MILLIS = 250;
 
   private final ServedNode served;
@@ -25,10 +25,11 @@ final class ProgramWatch implements AutoCloseable {
   private final Consumer<String> log;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// The last index whose reply was compared. Used by the watching thread only.
+  /// The last index whose reply was compared. Owned by the thread of this class.
   private long compared;
 
-  ProgramWatch(ServedNode served, ExecMachine program, PeerAdmin peers, Consumer<String> log) {
+  ProgramHealthCheck(
+      ServedNode served, ExecMachine program, PeerAdmin peers, Consumer<String> log) {
     this.served = served;
     this.program = program;
     this.peers = peers;
@@ -36,7 +37,7 @@ final class ProgramWatch implements AutoCloseable {
   }
 
   void start() {
-    Thread.ofPlatform().daemon().name("program-watch").start(this::run);
+    Thread.ofPlatform().daemon().name("program-health").start(this::run);
   }
 
   private void run() {
