@@ -69,7 +69,11 @@ final class Libc implements AutoCloseable {
 
   /// The address of a C string with the bytes of [RawText].
   long string(String text) {
-    byte[] bytes = RawText.encode(text);
+    return bytes(RawText.encode(text));
+  }
+
+  /// The address of a copy of the bytes, which a zero byte follows.
+  long bytes(byte[] bytes) {
     return arena.allocate(bytes.length + 1L).copyFrom(MemorySegment.ofArray(bytes)).address();
   }
 

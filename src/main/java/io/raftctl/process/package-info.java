@@ -8,6 +8,8 @@
 /// signals and open files. [io.raftctl.process.InheritedState] knows the original state, and
 /// [io.raftctl.process.UserProgram] gives it to a program. Read these two first.
 ///
+/// [io.raftctl.process.SystemdNotice] tells systemd, as the caller, that a node is ready.
+///
 /// The package imports no other package of raftctl.
 @NullMarked
 package io.raftctl.process;

@@ -12,8 +12,10 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.process.SystemdNotice;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
@@ -23,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Consumer;
 
 /// `etcd`: runs a node with the flags and the environment variables of etcd.
 ///
@@ -67,19 +68,10 @@ public final class EtcdCommand extends Subcommand {
       return ExitCode.DONE;
     }
     String name = given.text("name", FlagSettings.NAME);
-    NodeLog log =
-        new ConsoleLog(
-            console,
-            name,
-            given.parse(
-                "log-level",
-                "info",
-                it ->
-                    ConsoleLog.Level.parse(
-                        it.toLowerCase(Locale.ROOT).replaceFirst("^(d?panic|fatal)$", "error"))),
-            given
-                .parse("log-format", "console", it -> Options.oneOf(it, "json", "console"))
-                .equals("json"));
+    ConsoleLog.Level level = given.parse("log-level", "info", EtcdCommand::level);
+    String format =
+        given.parse("log-format", "console", it -> Options.oneOf(it, "json", "console"));
+    NodeLog log = new ConsoleLog(console, name, level, format.equals("json"));
     notes.forEach(log::warn);
     for (String variable : flags.unknownVariables(console.env())) {
       log.warn("the variable " + variable + " is ignored, because etcd has no such setting");
@@ -99,27 +91,20 @@ public final class EtcdCommand extends Subcommand {
       report.line(node.json());
       console.out().flush();
     }
-    String urls = String.join(", ", node.server().attributes().clientUrls());
-    var _ =
-        node.server()
-            .led()
-            .thenRunAsync(
-                () -> {
-                  if (node.server().expelled().isDone()) {
-                    return; // Another node has refused it.
-                  }
-                  if (node.server().hasPeers()) {
-                    log.accept("established TCP streaming connection with remote peer");
-                  }
-                  log.accept("ready to serve client requests at " + urls);
-                  notifySystemd(console.env().getOrDefault("NOTIFY_SOCKET", ""), log::warn);
-                },
-                Thread::startVirtualThread);
-    var _ = node.server().expelled().thenAccept(reason -> logRemoval(reason, settings.id(), log));
-    var _ = node.server().mismatched().thenRun(() -> logMismatch(name, console));
+    NodeServer server = node.server();
+    String urls = String.join(", ", server.attributes().clientUrls());
+    Runnable announce = () -> announceReady(server, urls, console, log);
+    var _ = server.led().thenRunAsync(announce, Thread::startVirtualThread);
+    var _ = server.expelled().thenAccept(reason -> logRemoval(reason, settings.id(), log));
+    var _ = server.mismatched().thenRun(() -> logMismatch(name, console));
     return node.awaitFailure(
         "to use it again, remove it if it is still listed, delete its data directory, and run"
             + " 'etcdctl member add'");
+  }
+
+  private static ConsoleLog.Level level(String word) {
+    return ConsoleLog.Level.parse(
+        word.toLowerCase(Locale.ROOT).replaceFirst("^(d?panic|fatal)$", "error"));
   }
 
   /// Start scripts delete the data directory after this line, so other refusals do not get it.
@@ -141,12 +126,20 @@ public final class EtcdCommand extends Subcommand {
     console.err().append(JsonWriter.string(line) + "\n").flush();
   }
 
-  private static void notifySystemd(String socket, Consumer<String> log) {
+  private static void announceReady(NodeServer server, String urls, Console console, NodeLog log) {
+    if (server.expelled().isDone()) {
+      return; // Another node has refused it.
+    }
+    if (server.hasPeers()) {
+      log.accept("established TCP streaming connection with remote peer");
+    }
+    log.accept("ready to serve client requests at " + urls);
+    String socket = console.env().getOrDefault("NOTIFY_SOCKET", "");
     if (!socket.isEmpty()) {
       try {
         SystemdNotice.sendReady(socket);
       } catch (IOException e) {
-        log.accept(String.valueOf(e.getMessage()));
+        log.warn(String.valueOf(e.getMessage()));
       }
     }
   }

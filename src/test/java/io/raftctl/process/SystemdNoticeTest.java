@@ -1,4 +1,4 @@
-package io.raftctl.cli.etcd;
+package io.raftctl.process;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
