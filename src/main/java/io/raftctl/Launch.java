@@ -1,11 +1,9 @@
 package io.raftctl;
 
-import java.io.BufferedReader;
 import java.io.File;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -136,11 +134,9 @@ public final class Launch {
     if (!new File(home, "bin/java").canExecute()) {
       return false;
     }
-    try (BufferedReader release =
-        new BufferedReader(
-            new InputStreamReader(
-                new FileInputStream(new File(home, "release")), StandardCharsets.UTF_8))) {
-      for (String line = release.readLine(); line != null; line = release.readLine()) {
+    File release = new File(home, "release");
+    try {
+      for (String line : Files.readAllLines(release.toPath(), StandardCharsets.ISO_8859_1)) {
         if (line.startsWith("JAVA_VERSION=")) {
           return major(line.substring("JAVA_VERSION=".length()).replace("\"", "")) >= JAVA_MIN;
         }

@@ -21,9 +21,6 @@ public final class ControlBlock {
   /// The size of a sector.
   public static final int BYTES = 512;
 
-  /// The version of the kinds of files whose fields have never changed.
-  private static final int VERSION = 1;
-
   private static final int VERSION_AT = 4;
   private static final int MAGIC_AT = 8;
   private static final int FIELDS_AT = 16;
@@ -31,10 +28,6 @@ public final class ControlBlock {
   private ControlBlock() {}
 
   /// Creates a block, positioned at its first field.
-  public static ByteBuffer begin(long magic) {
-    return begin(magic, VERSION);
-  }
-
   public static ByteBuffer begin(long magic, int version) {
     return ByteBuffer.allocate(BYTES)
         .putInt(VERSION_AT, version)
@@ -52,12 +45,6 @@ public final class ControlBlock {
   /// @return the block, positioned at its first field; null if it is damaged, unreadable or of
   ///   another kind
   /// @throws StorageException if the block is intact and has an unknown version
-  public static @Nullable ByteBuffer read(
-      Disk disk, String name, Disk.File file, long position, long magic) throws IOException {
-    return read(disk, name, file, position, magic, VERSION);
-  }
-
-  /// Reads a block of a kind of file whose version is not 1.
   public static @Nullable ByteBuffer read(
       Disk disk, String name, Disk.File file, long position, long magic, int version)
       throws IOException {
@@ -78,8 +65,12 @@ public final class ControlBlock {
         || block.getLong(MAGIC_AT) != magic) {
       return null;
     }
-    if (block.getInt(VERSION_AT) < oldest || block.getInt(VERSION_AT) > version) {
-      throw StorageException.unknownVersion(disk, name, block.getInt(VERSION_AT), version);
+    int found = block.getInt(VERSION_AT);
+    if (found < oldest || found > version) {
+      throw new StorageException(
+          "%s/%s has the format version %d, and this raftctl knows version %d; start the version"
+                  .formatted(disk, name, found, version)
+              + " of raftctl that wrote it");
     }
     return block.clear().position(FIELDS_AT);
   }

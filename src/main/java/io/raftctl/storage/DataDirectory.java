@@ -159,14 +159,8 @@ public final class DataDirectory {
   /// Writes the initial data of a node.
   @FunctionalInterface
   public interface Seed {
-    /// @param log the empty log; the method that opens it must close it
-    void write(EmptyLog log) throws IOException;
-  }
-
-  /// A log that exists and is not open.
-  @FunctionalInterface
-  public interface EmptyLog {
-    SegmentedLog open() throws IOException;
+    /// @param owner as in [Identity], to open the empty log
+    void write(int owner) throws IOException;
   }
 
   /// Reads the owner of the directory; changes nothing.
@@ -181,7 +175,7 @@ public final class DataDirectory {
               .formatted(
                   disk, IDENTITY, names.contains(MEMBER) ? disk + "/" + MEMBER : "raftctl-data/1"));
     }
-    ByteBuffer block = block(disk);
+    ByteBuffer block = block(disk, IDENTITY);
     if (block == null) {
       throw StorageException.damaged(disk, IDENTITY, "the identity of the node is not intact");
     }
@@ -200,16 +194,12 @@ public final class DataDirectory {
   /// @throws StorageException if it belongs to another node
   public static void requireNoOtherOwner(Disk disk, String cluster, NodeId node)
       throws IOException {
-    if (disk.list().contains(IDENTITY) && block(disk) != null) {
+    if (disk.list().contains(IDENTITY) && block(disk, IDENTITY) != null) {
       requireOwner(disk, cluster, node);
     }
   }
 
   /// Null if it is not intact.
-  private static @Nullable ByteBuffer block(Disk disk) throws IOException {
-    return block(disk, IDENTITY);
-  }
-
   private static @Nullable ByteBuffer block(Disk disk, String name) throws IOException {
     try (Disk.File file = disk.open(name)) {
       return ControlBlock.read(disk, name, file, 0, MAGIC, VERSION, RESTORED_VERSION);
@@ -247,7 +237,7 @@ public final class DataDirectory {
     int owner = identity.getInt(0);
     begin(disk, temporary, identity);
     SegmentedLog.create(disk, owner, options);
-    seed.write(() -> SegmentedLog.open(disk, owner, options));
+    seed.write(owner);
     // A crash may come before the sync. Each start syncs the directory before the node promises
     // anything.
     disk.rename(temporary, IDENTITY);
@@ -313,10 +303,8 @@ public final class DataDirectory {
               .formatted(directory, MEMBER));
     }
     return new StorageException(
-        directory
-            + " is neither empty nor a raftctl data directory (it holds "
-            + names.getFirst()
-            + "); choose another --data-dir");
+        "%s is neither empty nor a raftctl data directory (it holds %s); choose another --data-dir"
+            .formatted(directory, names.getFirst()));
   }
 
   private static Identity requireOwner(Disk disk, String cluster, NodeId node) throws IOException {

@@ -83,16 +83,12 @@ public final class FileDisk implements Disk, AutoCloseable {
       }
     } catch (IOException e) {
       Path path = directory.toAbsolutePath().normalize();
+      String cannot = "cannot create the directory " + path;
       throw switch (e) {
         case FileAlreadyExistsException _ ->
-            new StorageException(
-                "cannot create the directory "
-                    + path
-                    + ": a file is in the way; choose another --data-dir",
-                e);
+            new StorageException(cannot + ": a file is in the way; choose another --data-dir", e);
         case NoSuchFileException _ ->
-            new StorageException(
-                "cannot create the directory " + path + "; choose another --data-dir", e);
+            new StorageException(cannot + "; choose another --data-dir", e);
         default -> StorageException.failed(named(path, e, NAME_BYTES));
       };
     }
@@ -377,11 +373,8 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   private static StorageException inUse(Path directory, String pid) {
     return new StorageException(
-        "data directory "
-            + directory
-            + " is in use by another raftctl node (pid "
-            + pid
-            + "); stop it or choose another --data-dir");
+        "data directory %s is in use by another raftctl node (pid %s);".formatted(directory, pid)
+            + " stop it or choose another --data-dir");
   }
 
   /// The same failure with the file's name and the reason; Java gives only one of them.
@@ -396,8 +389,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /// Java passes on only the operating system's message, in the user's language, and no error
-  /// number. So apart from the English messages, the free space decides. A wrong yes does no harm:
-  /// the operation failed in any case.
+  /// number. So apart from the English messages, the free space decides. A false positive is
+  /// harmless, because the operation has failed in any case.
   private static boolean isFull(Path path, IOException cause, long bytes) {
     String words = String.valueOf(cause.getMessage());
     if (words.contains("No space left on device") || words.contains("Disk quota exceeded")) {

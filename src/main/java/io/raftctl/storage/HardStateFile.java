@@ -44,6 +44,7 @@ public final class HardStateFile {
   public static final String NAME = "hard-state";
 
   private static final long MAGIC = 0x7261667463746c48L; // "raftctlH"
+  private static final int VERSION = 1;
   private static final int COPIES = 2;
   private static final int COPY_BYTES = 4096;
 
@@ -78,17 +79,13 @@ public final class HardStateFile {
   /// created.
   public static HardStateFile openOrReplace(Disk disk, int owner) throws IOException {
     if (!disk.list().contains(NAME)) {
-      replaceLost(disk);
+      try (Disk.File file = disk.create(NAME)) {
+        file.write(ByteBuffer.allocate(COPIES * COPY_BYTES), 0);
+        file.sync();
+      }
+      disk.syncDirectory();
     }
     return open(disk, owner);
-  }
-
-  private static void replaceLost(Disk disk) throws IOException {
-    try (Disk.File file = disk.create(NAME)) {
-      file.write(ByteBuffer.allocate(COPIES * COPY_BYTES), 0);
-      file.sync();
-    }
-    disk.syncDirectory();
   }
 
   /// Reads the newer copy; changes nothing. If neither is intact, the state is lost.
@@ -161,7 +158,7 @@ public final class HardStateFile {
     NodeId vote = next.vote();
     byte[] name = vote == null ? new byte[0] : vote.value().getBytes(StandardCharsets.US_ASCII);
     return ControlBlock.seal(
-        ControlBlock.begin(MAGIC)
+        ControlBlock.begin(MAGIC, VERSION)
             .putInt(owner)
             .putInt(number)
             .putLong(sequence)
@@ -172,7 +169,8 @@ public final class HardStateFile {
 
   private static @Nullable Copy read(Disk disk, Disk.File file, int number, int owner)
       throws IOException {
-    ByteBuffer block = ControlBlock.read(disk, NAME, file, (long) number * COPY_BYTES, MAGIC);
+    ByteBuffer block =
+        ControlBlock.read(disk, NAME, file, (long) number * COPY_BYTES, MAGIC, VERSION);
     if (block == null) {
       return null;
     }

@@ -13,6 +13,9 @@ public record LogOptions(int segmentBytes, Executor background) {
   public static final int SEGMENT_BYTES_DEFAULT = 16 << 20;
   public static final int SEGMENT_BYTES_MAX = 1 << 30;
 
+  /// For commands that use a directory without a node. The caller's thread does all work.
+  public static final LogOptions OFFLINE = new LogOptions(SEGMENT_BYTES_DEFAULT, Runnable::run);
+
   /// @throws IllegalArgumentException if the size is out of range
   public LogOptions {
     if (segmentBytes < 2048

@@ -40,14 +40,6 @@ public final class StorageException extends RuntimeException {
     return String.valueOf(getMessage()).replace(START, "repeat the command");
   }
 
-  /// The error for a file of another format version.
-  static StorageException unknownVersion(Disk disk, String file, int version, int known) {
-    return new StorageException(
-        "%s/%s has the format version %d, and this raftctl knows version %d; start the version"
-                .formatted(disk, file, version, known)
-            + " of raftctl that wrote it");
-  }
-
   /// The error for a call that the operating system refused.
   public static StorageException failed(IOException cause) {
     String reason = String.valueOf(cause.getMessage()).replace('\n', ' ');

@@ -11,11 +11,6 @@ import io.raftctl.raft.Entry;
 public record WriteLimits(long bytes, long bytesOfLargest, boolean newLog) {
   public static final WriteLimits NOTHING = new WriteLimits(0, 0, false);
 
-  /// The same with another entry.
-  public WriteLimits and(Entry entry) {
-    return andData(entry.data().length);
-  }
-
   /// The same with another entry that has this many bytes of data.
   public WriteLimits andData(int length) {
     long more = DiskSpace.bytesOf(length);

@@ -190,7 +190,7 @@ final class StoreOperations {
   DiskSpace reserve(List<Entry> entries) {
     WriteLimits demand = WriteLimits.NOTHING;
     for (Entry entry : entries) {
-      demand = demand.and(entry);
+      demand = demand.andData(entry.data().length);
     }
     return log().reserve(demand);
   }

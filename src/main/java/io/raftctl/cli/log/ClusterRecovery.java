@@ -1,31 +1,26 @@
 package io.raftctl.cli.log;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.AccessFile;
+import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.offline.Survivor;
+import io.raftctl.storage.snapshot.Restore;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
 /// Creates a node of a new cluster from the data of a remaining node, which are only read.
 ///
 /// @param cluster the name of the new cluster
-/// @param id that of the new node
+/// @param id the id of the new node
 public record ClusterRecovery(Survivor survivor, String cluster, NodeId id, RestoreNotes notes) {
-  private static final LogOptions LOG =
-      new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
-
   /// Creates the directory of a new cluster with the same revision and tokens.
   public static void keepingRevision(Path source, NodeId id, Path target) throws IOException {
     try (FileDisk disk = FileDisk.openForReading(source)) {
@@ -40,7 +35,8 @@ public record ClusterRecovery(Survivor survivor, String cluster, NodeId id, Rest
   void writeTo(Path target) throws IOException {
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      survivor.recoverInto(disk, cluster, id, incarnation, notes.options(), LOG);
+      survivor.recoverInto(
+          new Restore(disk, cluster, id, incarnation, notes.options()), LogOptions.OFFLINE);
     }
     AccessTable access = notes.access();
     if (access.users().isUsed()) {
@@ -62,12 +58,7 @@ public record ClusterRecovery(Survivor survivor, String cluster, NodeId id, Rest
             survivor.last().toString(),
             Long.toString(survivor.newTerm()));
     String base = old.replaceFirst("-[0-9a-f]{16}$", "");
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(history.getBytes(UTF_8));
-      String suffix = HexFormat.of().formatHex(digest, 0, 8);
-      return base.substring(0, Math.min(base.length(), 47)) + "-" + suffix;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    String suffix = HexFormat.of().toHexDigits(CallHeaders.hash(history));
+    return base.substring(0, Math.min(base.length(), 47)) + "-" + suffix;
   }
 }

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The log in a data directory, including its uncommitted entries.
 record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
@@ -56,8 +55,7 @@ record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
     List<String> snapshots = SnapshotStore.names(disk);
     long committed = log.terms().base().index();
     if (!snapshots.isEmpty()) {
-      String newest = snapshots.getLast();
-      committed = Math.max(committed, Long.parseLong(newest.substring(newest.indexOf('-') + 1)));
+      committed = Math.max(committed, SnapshotStore.index(snapshots.getLast()));
     }
     Inspection.Walk walk = log.walk(1);
     for (Inspection.Found it = walk.next(); it != null; it = walk.next()) {
@@ -71,9 +69,16 @@ record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
 
   /// The last index that the client knew to be committed when it sent this command; 0 if unknown.
   static long knownBy(Entry entry) {
-    SessionCommand command = command(entry);
-    long since = command instanceof SessionCommand.Once once ? once.header().since() : 0;
-    return since < entry.index() ? since : 0;
+    if (entry.kind() != Entry.Kind.COMMAND) {
+      return 0;
+    }
+    try {
+      SessionCommand command = CommandEnvelope.decode(entry.data());
+      long since = command instanceof SessionCommand.Once once ? once.header().since() : 0;
+      return since < entry.index() ? since : 0;
+    } catch (IllegalArgumentException e) {
+      return 0; // The command has an unknown version.
+    }
   }
 
   @Override
@@ -96,17 +101,5 @@ record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
     Entry entry = new Entry(found.id(), found.kind(), data == null ? new byte[0] : data);
     LogEntry shown = Objects.requireNonNull(LogEntry.of(EntryJson.of(entry, null)));
     return new LogRecord(shown, found.where(), found.replaced(), data == null);
-  }
-
-  /// Null if the entry is not a command, or has an unknown version.
-  private static @Nullable SessionCommand command(Entry entry) {
-    if (entry.kind() != Entry.Kind.COMMAND) {
-      return null;
-    }
-    try {
-      return CommandEnvelope.decode(entry.data());
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
   }
 }

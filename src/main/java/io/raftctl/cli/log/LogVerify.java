@@ -92,59 +92,54 @@ record LogVerify(AdminClient cluster, Report report) {
     return json;
   }
 
-  /// The result of a read of all committed entries of a running node.
-  ///
-  /// @param finding the damage; empty if there is none
-  private record Reading(long count, String finding) {}
-
   private boolean live(String word) throws IOException {
     try (LiveLog log = LogSource.live(word, cluster)) {
-      Reading reading = log.damage().isEmpty() ? readAll(log, word) : new Reading(0, log.damage());
-      printLive(word, log, reading);
-      return reading.finding.isEmpty();
+      String finding = log.damage().isEmpty() ? readAll(log) : log.damage();
+      printLive(log, finding);
+      return finding.isEmpty();
     }
   }
 
   /// Reads all committed entries of a running node. The node checks each entry when it reads it,
   /// and reports damage from then on.
-  private Reading readAll(LiveLog log, String word) throws IOException {
-    long count = 0;
+  ///
+  /// @return the damage; empty if there is none
+  private String readAll(LiveLog log) throws IOException {
     long term = 0;
     try {
       LogSource.Records records = log.records(log.firstIndex());
       for (LogRecord it = records.next(); it != null; it = records.next()) {
         if (it.entry().term() < term) {
-          return new Reading(
-              count, "entry " + it.entry().index() + " has a lower term than the one before it");
+          return "entry " + it.entry().index() + " has a lower term than the one before it";
         }
         term = it.entry().term();
-        count++;
       }
-      return new Reading(count, "");
+      return "";
     } catch (ClusterException e) {
-      String damage = LiveLog.open(word, cluster).damage();
+      String damage = LiveLog.open(log.name(), cluster).damage();
       if (damage.isEmpty()) {
         throw e;
       }
-      return new Reading(count, damage);
+      return damage;
     }
   }
 
-  private void printLive(String word, LiveLog log, Reading reading) {
-    boolean intact = reading.finding.isEmpty();
+  private void printLive(LiveLog log, String finding) {
+    String word = log.name();
+    boolean intact = finding.isEmpty();
     if (report.json()) {
       report.line(
           JsonData.of("source", word)
               .and("intact", intact)
               .and("firstIndex", log.firstIndex())
               .and("lastIndex", log.lastIndex())
-              .and("findings", intact ? List.of() : List.of(reading.finding)));
+              .and("findings", intact ? List.of() : List.of(finding)));
     } else if (intact) {
       report.line(
           "%s is intact: %d committed entries up to %d, as the live node reads them"
-              .formatted(word, reading.count, log.lastIndex()));
+              .formatted(word, log.lastIndex() - log.firstIndex() + 1, log.lastIndex()));
     } else {
-      report.line(word + " is damaged: " + reading.finding);
+      report.line(word + " is damaged: " + finding);
     }
   }
 }

@@ -56,20 +56,6 @@ public final class RecoverCommand extends Subcommand {
     """;
   }
 
-  /// The new node, and the data that it is made from.
-  private record Plan(
-      String source,
-      Survivor survivor,
-      long committed,
-      NodeId id,
-      String cluster,
-      RestoreNotes notes,
-      boolean dry) {
-    long doubtful() {
-      return survivor.last().index() - committed;
-    }
-  }
-
   @Override
   public ExitCode run(Report report) throws IOException {
     String source = from.getValue();
@@ -89,43 +75,40 @@ public final class RecoverCommand extends Subcommand {
     String called = cluster.getValue();
     String name = called == null ? null : NewNode.cluster(called);
     NodeId id = NewNode.id(node);
-    Path directory = report.console().directory();
+    Path oldDirectory = report.console().directory().resolve(source);
+    Path newDirectory = report.console().directory().resolve(target);
     // A dry run writes no files, so it checks the new directory only if --data-dir names one.
     boolean chosen = !dry || given != null;
-    if (chosen && isWithin(directory.resolve(target), directory.resolve(source))) {
+    if (chosen && real(newDirectory).startsWith(real(oldDirectory))) {
       return report.misused(
           "the new data directory " + target + " is inside " + source + ", which is only read",
           "choose another one with --data-dir");
     }
-    try (FileDisk disk = FileDisk.openForReading(directory.resolve(source))) {
+    try (FileDisk disk = FileDisk.openForReading(oldDirectory)) {
       disk.lockAgainstNodes();
       try (Survivor survivor = Survivor.open(disk, first == null ? 0 : first)) {
         survivor.requireOther(name);
-        Plan plan =
-            new Plan(
-                source,
-                survivor,
-                committed(survivor),
-                id,
-                name == null ? ClusterRecovery.derivedName(survivor) : name,
-                RestoreNotes.of(survivor, changes.chosen()),
-                dry);
+        long committed = committed(survivor);
+        String newName = name == null ? ClusterRecovery.derivedName(survivor) : name;
+        RestoreNotes notes = RestoreNotes.of(survivor, changes.chosen());
+        ClusterRecovery plan = new ClusterRecovery(survivor, newName, id, notes);
         if (!dry) {
-          new ClusterRecovery(survivor, plan.cluster, id, plan.notes)
-              .writeTo(directory.resolve(target));
-        } else if (chosen && Files.exists(directory.resolve(target))) {
-          try (FileDisk used = FileDisk.openForReading(directory.resolve(target))) {
+          plan.writeTo(newDirectory);
+        } else if (chosen && Files.exists(newDirectory)) {
+          try (FileDisk used = FileDisk.openForReading(newDirectory)) {
             DataDirectory.requireNone(used);
           }
         }
-        print(plan, target, report);
+        if (report.json()) {
+          report.line(json(plan, committed, dry, newDirectory));
+        } else if (dry) {
+          printDryRun(plan, committed, report);
+        } else {
+          printRecovered(plan, source, target, report);
+        }
         return ExitCode.DONE;
       }
     }
-  }
-
-  private static boolean isWithin(Path inner, Path outer) {
-    return real(inner).startsWith(real(outer));
   }
 
   /// The absolute path without `.` and `..`. Links are resolved in the part that exists.
@@ -146,29 +129,21 @@ public final class RecoverCommand extends Subcommand {
     return known[0];
   }
 
-  private static void print(Plan plan, String target, Report report) {
-    if (report.json()) {
-      report.line(json(plan, target, report));
-    } else if (plan.dry) {
-      printDryRun(plan, report);
-    } else {
-      report.line(
-          "recovered %s: node %s of cluster %s begins in term %d with entries up to %d"
-              .formatted(
-                  plan.source,
-                  plan.id,
-                  plan.cluster,
-                  plan.survivor.newTerm(),
-                  plan.survivor.last().index()));
-      plan.notes.lines().forEach(report::line);
-      report.line(
-          "start it with: raftctl node --cluster %s --id %s --data-dir %s"
-              .formatted(plan.cluster, plan.id, target));
-    }
+  private static void printRecovered(
+      ClusterRecovery plan, String source, String target, Report report) {
+    Survivor survivor = plan.survivor();
+    report.line(
+        "recovered %s: node %s of cluster %s begins in term %d with entries up to %d"
+            .formatted(
+                source, plan.id(), plan.cluster(), survivor.newTerm(), survivor.last().index()));
+    plan.notes().lines().forEach(report::line);
+    report.line(
+        "start it with: raftctl node --cluster %s --id %s --data-dir %s"
+            .formatted(plan.cluster(), plan.id(), target));
   }
 
-  private static void printDryRun(Plan plan, Report report) {
-    Survivor survivor = plan.survivor;
+  private static void printDryRun(ClusterRecovery plan, long committed, Report report) {
+    Survivor survivor = plan.survivor();
     long last = survivor.last().index();
     long base = survivor.base().index();
     report.line(
@@ -182,14 +157,12 @@ public final class RecoverCommand extends Subcommand {
       report.line("term       the term and vote are lost; the new cluster needs neither");
     }
     report.line("snapshot   " + (base == 0 ? "none" : "up to entry " + base));
+    report.line("committed  " + (committed == 0 ? "unknown" : "at least up to entry " + committed));
     report.line(
-        "committed  "
-            + (plan.committed == 0 ? "unknown" : "at least up to entry " + plan.committed));
-    report.line(
-        plan.doubtful() == 0
+        committed == last
             ? "doubtful   nothing"
             : "doubtful   entries %d to %d: kept, although they may not be committed"
-                .formatted(plan.committed + 1, last));
+                .formatted(committed + 1, last));
     String why =
         survivor.givenUp() == 0
             ? "this node never received them"
@@ -197,30 +170,29 @@ public final class RecoverCommand extends Subcommand {
     report.line("lost       entries after %d, if there were any: %s".formatted(last, why));
     report.line(
         "new        cluster %s, which refuses the nodes of the old one; node %s, term %d"
-            .formatted(plan.cluster, plan.id, survivor.newTerm()));
-    plan.notes.lines().forEach(report::line);
+            .formatted(plan.cluster(), plan.id(), survivor.newTerm()));
+    plan.notes().lines().forEach(report::line);
   }
 
-  private static JsonObject json(Plan plan, String target, Report report) {
-    Survivor survivor = plan.survivor;
-    Path path = report.console().directory().resolve(target);
+  private static JsonObject json(ClusterRecovery plan, long committed, boolean dry, Path target) {
+    Survivor survivor = plan.survivor();
     JsonObject json =
-        JsonData.of("dryRun", plan.dry)
-            .and("cluster", plan.cluster)
-            .and("id", plan.id.value())
-            .and("dataDir", path.toAbsolutePath().normalize().toString())
+        JsonData.of("dryRun", dry)
+            .and("cluster", plan.cluster())
+            .and("id", plan.id().value())
+            .and("dataDir", target.toAbsolutePath().normalize().toString())
             .and("term", survivor.newTerm())
             .and("fromCluster", survivor.identity().cluster())
             .and("fromId", survivor.identity().node().value())
             .and("fromTerm", survivor.term())
             .and("termLost", survivor.lostHardState())
             .and("snapshotIndex", survivor.base().index())
-            .and("committedIndex", plan.committed)
+            .and("committedIndex", committed)
             .and("lastIndex", survivor.last().index())
             .and("lastTerm", survivor.last().term())
-            .and("doubtfulEntries", plan.doubtful())
+            .and("doubtfulEntries", survivor.last().index() - committed)
             .and("givenUpIndex", survivor.givenUp());
-    plan.notes.addTo(json);
+    plan.notes().addTo(json);
     return json;
   }
 }

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
+import io.raftctl.cli.terminal.JsonData;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -62,14 +63,8 @@ public record ConsoleLog(Console console, String node, Level lowest, boolean isJ
     String word = level.name().toLowerCase(Locale.ROOT);
     String text =
         isJson
-            ? JsonWriter.string()
-                .object()
-                .value("level", word)
-                .value("ts", time)
-                .value("node", node)
-                .value("msg", line)
-                .end()
-                .done()
+            ? JsonWriter.string(
+                JsonData.of("level", word).and("ts", time).and("node", node).and("msg", line))
             : time + " " + word + " node " + node + ": " + line;
     console.err().append(text + "\n").flush();
   }

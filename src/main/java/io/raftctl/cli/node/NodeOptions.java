@@ -126,19 +126,15 @@ final class NodeOptions {
       syntax.option("--ready-file", "FILE", "File to write once the node accepts requests.");
   // For a parent process that must not leave nodes behind. Users do not need it, so it is hidden.
   private final OptionSpec exitWithStdin =
-      syntax.add(
-          OptionSpec.builder("--exit-with-stdin")
-              .type(boolean.class)
-              .hidden(true)
-              .description("Stop when standard input ends."));
+      hiddenFlag("--exit-with-stdin", "Stop when standard input ends.");
 
   // For the nodes of `local-cluster --paper`.
-  private final OptionSpec paper =
-      syntax.add(
-          OptionSpec.builder("--paper")
-              .type(boolean.class)
-              .hidden(true)
-              .description("Run without PreVote and CheckQuorum."));
+  private final OptionSpec paper = hiddenFlag("--paper", "Run without PreVote and CheckQuorum.");
+
+  private OptionSpec hiddenFlag(String name, String description) {
+    return syntax.add(
+        OptionSpec.builder(name).type(boolean.class).hidden(true).description(description));
+  }
 
   boolean exitWithStdin() {
     return Options.isSet(exitWithStdin);

@@ -71,14 +71,8 @@ public final class EtcdSnapshots {
             content.keys(), new SessionTable(SessionLimits.DEFAULT), content.access(LAST.index()));
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      return Restore.into(
-          disk,
-          cluster,
-          id,
-          incarnation,
-          changes,
-          LAST,
-          new AppliedState(LAST, new byte[0], state)::write);
+      return new Restore(disk, cluster, id, incarnation, changes)
+          .from(LAST, new AppliedState(LAST, new byte[0], state)::write);
     }
   }
 

@@ -18,7 +18,6 @@ import io.raftctl.storage.StorageException;
 import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
-import io.raftctl.storage.snapshot.SnapshotHeader;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.BufferedInputStream;
@@ -37,18 +36,6 @@ public record SnapshotFiles(Report report) {
   /// The advice for a damaged snapshot.
   public static final String DAMAGED_HINT = "use another copy, or save the cluster again";
 
-  /// The description of an intact snapshot file, without the state in it.
-  private record Found(SnapshotHeader header, Snapshot snapshot) {
-    JsonObject json(String name) {
-      return JsonData.of("file", name)
-          .and("index", snapshot.last().index())
-          .and("term", snapshot.last().term())
-          .and("bytes", snapshot.bytes())
-          .and("cluster", header.cluster())
-          .and("intact", true);
-    }
-  }
-
   ExitCode verify(String name) throws IOException {
     try (BufferedInputStream input = open(name)) {
       EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
@@ -56,16 +43,11 @@ public record SnapshotFiles(Report report) {
         printIntact(ofEtcd, name);
         return ExitCode.DONE;
       }
-      Found found = read(input, name);
+      SnapshotReader found = read(input, name);
+      String cluster = found.header().cluster();
       report.print(
-          "%s is intact: cluster %s, index %d, term %d, %d bytes"
-              .formatted(
-                  name,
-                  found.header.cluster(),
-                  found.snapshot.last().index(),
-                  found.snapshot.last().term(),
-                  found.snapshot.bytes()),
-          found.json(name));
+          "%s is intact: cluster %s, %s".formatted(name, cluster, text(found.snapshot())),
+          json(found));
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
       return report.negative("damaged", String.valueOf(e.getMessage()), DAMAGED_HINT);
@@ -119,7 +101,7 @@ public record SnapshotFiles(Report report) {
 
   private void requireRestorable(String name, String cluster) throws IOException {
     try (InputStream input = open(name)) {
-      Restore.requireOther(read(input, name).header, cluster, name);
+      Restore.requireOther(read(input, name).header(), cluster, name);
     }
   }
 
@@ -177,7 +159,7 @@ public record SnapshotFiles(Report report) {
       throws IOException {
     try (FileDisk disk = FileDisk.open(target)) {
       long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      return Restore.into(disk, cluster, id, incarnation, changes, input, name);
+      return new Restore(disk, cluster, id, incarnation, changes).from(input, name);
     }
   }
 
@@ -201,9 +183,9 @@ public record SnapshotFiles(Report report) {
     for (Path file : files) {
       String name = file.getFileName().toString();
       try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
-        Found found = read(input, name);
-        Snapshot snapshot = found.snapshot;
-        array.add(found.json(name));
+        SnapshotReader found = read(input, name);
+        Snapshot snapshot = found.snapshot();
+        array.add(json(found));
         table.row(
             name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes(), "intact");
       } catch (NoSuchFileException e) {
@@ -242,9 +224,28 @@ public record SnapshotFiles(Report report) {
     return report.failed("there is no file " + name, "save one: raftctl snapshot save " + name);
   }
 
-  private static Found read(InputStream input, String name) throws IOException {
+  /// Reads a snapshot to its end.
+  private static SnapshotReader read(InputStream input, String name) throws IOException {
     SnapshotReader reader = new SnapshotReader(input, name);
-    Snapshot snapshot = reader.sections((number, data) -> {});
-    return new Found(reader.header(), snapshot);
+    reader.verify();
+    return reader;
+  }
+
+  static String text(Snapshot snapshot) {
+    return "index %d, term %d, %d bytes"
+        .formatted(snapshot.last().index(), snapshot.last().term(), snapshot.bytes());
+  }
+
+  static JsonData json(String name, Snapshot snapshot) {
+    return JsonData.of("file", name)
+        .and("index", snapshot.last().index())
+        .and("term", snapshot.last().term())
+        .and("bytes", snapshot.bytes());
+  }
+
+  private static JsonData json(SnapshotReader intact) {
+    return json(intact.name(), intact.snapshot())
+        .and("cluster", intact.header().cluster())
+        .and("intact", true);
   }
 }

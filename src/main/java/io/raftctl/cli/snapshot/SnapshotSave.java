@@ -3,7 +3,6 @@ package io.raftctl.cli.snapshot;
 import io.raftctl.api.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;
@@ -19,7 +18,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /// `snapshot save`: saves the state of a running cluster, and checks it on arrival.
 ///
@@ -58,15 +56,18 @@ record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
     } catch (IOException e) {
       return broken(stream, e);
     }
-    print(name, snapshot);
+    report.print(
+        "saved " + name + ": " + SnapshotFiles.text(snapshot), SnapshotFiles.json(name, snapshot));
     return ExitCode.DONE;
   }
 
   private ExitCode broken(SnapshotStream stream, IOException e) {
     // An interrupt can cause other errors, so the message names the interrupt.
     boolean interrupted = Thread.currentThread().isInterrupted();
-    return e instanceof RefusedException && !interrupted
-        ? refused(String.valueOf(e.getMessage()))
+    // The reader reports each failure of its source as damage, with the failure as the cause.
+    IOException cause = e.getCause() instanceof RefusedException refusal ? refusal : e;
+    return cause instanceof RefusedException && !interrupted
+        ? refused(String.valueOf(cause.getMessage()))
         : report.failed(
             "the snapshot from %s broke off: %s"
                 .formatted(stream.endpoint(), interrupted ? "interrupted" : e.getMessage()),
@@ -87,36 +88,14 @@ record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
   }
 
   private Snapshot copy(SnapshotStream stream, OutputStream target) throws IOException {
-    if (isForEtcd) {
-      return InterruptibleRead.run(
-          () -> {
-            Snapshot snapshot =
-                EtcdSnapshots.convert(new SnapshotReader(stream.bytes(), "the stream"), target);
-            target.flush();
-            return snapshot;
-          });
-    }
-    Copying source = new Copying(stream.bytes(), target);
-    try {
-      return InterruptibleRead.run(
-          () -> {
-            Snapshot snapshot = new SnapshotReader(source, "the stream").sections((_, _) -> {});
-            target.flush();
-            return snapshot;
-          });
-    } catch (IOException e) {
-      throw source.refusal == null ? e : source.refusal;
-    }
-  }
-
-  private void print(String name, Snapshot snapshot) {
-    report.print(
-        "saved %s: index %d, term %d, %d bytes"
-            .formatted(name, snapshot.last().index(), snapshot.last().term(), snapshot.bytes()),
-        JsonData.of("file", name)
-            .and("index", snapshot.last().index())
-            .and("term", snapshot.last().term())
-            .and("bytes", snapshot.bytes()));
+    return InterruptibleRead.run(
+        () -> {
+          InputStream source = isForEtcd ? stream.bytes() : new Copying(stream.bytes(), target);
+          SnapshotReader reader = new SnapshotReader(source, "the stream");
+          Snapshot snapshot = isForEtcd ? EtcdSnapshots.convert(reader, target) : reader.verify();
+          target.flush();
+          return snapshot;
+        });
   }
 
   /// Standard output, with an exception for each failure. The stream of the console hides them.
@@ -151,7 +130,6 @@ record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
   /// Copies all bytes that are read from it to `target`.
   private static final class Copying extends FilterInputStream {
     private final OutputStream target;
-    private @Nullable RefusedException refusal;
 
     Copying(InputStream source, OutputStream target) {
       super(source);
@@ -172,8 +150,7 @@ record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
           target.write(bytes, from, count);
         }
       } catch (IOException e) {
-        refusal = new RefusedException(e);
-        throw refusal;
+        throw new RefusedException(e);
       }
       return count;
     }

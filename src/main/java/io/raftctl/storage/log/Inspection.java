@@ -115,8 +115,7 @@ public final class Inspection implements Closeable {
             rot.add("%s/%s: %s".formatted(disk, Position.toString(Position.of(home, at)), what));
           }
         };
-    LogOptions options = new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run);
-    SegmentChain chain = SegmentChain.open(disk, identity.owner(), options);
+    SegmentChain chain = SegmentChain.open(disk, identity.owner(), LogOptions.OFFLINE);
     Inspection inspection = null;
     try {
       for (int copy : LogStart.damagedCopies(disk, identity.owner())) {
@@ -139,22 +138,7 @@ public final class Inspection implements Closeable {
     }
   }
 
-  /// Reads the term and the vote.
-  ///
-  /// @throws StorageException if no copy is intact, or if the file is missing
-  public static HardState hardState(Disk disk, Identity identity) throws IOException {
-    requireHardState(disk);
-    HardState state = hardStateOrLost(disk, identity);
-    if (state.lost()) {
-      throw new StorageException(
-          "%s/%s: neither copy of the term and vote is intact; a node that starts on it asks the"
-                  .formatted(disk, HardStateFile.NAME)
-              + " others for their terms before it votes again");
-    }
-    return state;
-  }
-
-  /// Like [#hardState], but returns a [lost][HardState#lost] state if no copy is intact, or if the
+  /// Reads the term and the vote. They are [lost][HardState#lost] if no copy is intact, or if the
   /// file is missing.
   public static HardState hardStateOrLost(Disk disk, Identity identity) throws IOException {
     if (!disk.list().contains(HardStateFile.NAME)) {
@@ -169,20 +153,24 @@ public final class Inspection implements Closeable {
   }
 
   /// The damaged copies of the hard state, one line for each.
+  ///
+  /// @throws StorageException if no copy is intact, or if the file is missing
   public static List<String> hardStateRot(Disk disk, Identity identity) throws IOException {
-    requireHardState(disk);
+    if (!disk.list().contains(HardStateFile.NAME)) {
+      throw StorageException.damaged(disk, HardStateFile.NAME, "the file is missing");
+    }
+    if (hardStateOrLost(disk, identity).lost()) {
+      throw new StorageException(
+          "%s/%s: neither copy of the term and vote is intact; a node that starts on it asks the"
+                  .formatted(disk, HardStateFile.NAME)
+              + " others for their terms before it votes again");
+    }
     return HardStateFile.damagedCopies(disk, identity.owner()).stream()
         .map(
             copy ->
                 "%s/%s: copy %d of the term and vote is not intact; the next start repairs it"
                     .formatted(disk, HardStateFile.NAME, copy))
         .toList();
-  }
-
-  private static void requireHardState(Disk disk) throws IOException {
-    if (!disk.list().contains(HardStateFile.NAME)) {
-      throw StorageException.damaged(disk, HardStateFile.NAME, "the file is missing");
-    }
   }
 
   /// The entries in the log.

@@ -115,15 +115,9 @@ final class Recovery {
 
   /// Reads the log to its end; changes nothing.
   ///
+  /// @param inUse whether a node may be writing to the log meanwhile
   /// @throws StorageException if a record or a segment is lost, or contradicts earlier ones.
   ///   Damaged data of an entry are no error
-  static Recovery scan(SegmentChain chain) throws IOException {
-    return scan(chain, Observer.NONE, false);
-  }
-
-  /// Like [#scan(SegmentChain)], and reports to an observer.
-  ///
-  /// @param inUse whether a node may be writing to the log meanwhile
   static Recovery scan(SegmentChain chain, Observer observer, boolean inUse) throws IOException {
     Recovery recovery = new Recovery(chain, observer, inUse);
     recovery.requireBeginning();
@@ -356,12 +350,8 @@ final class Recovery {
       throw StorageException.damaged(
           chain.disk(),
           Position.toString(header.position()),
-          "entry "
-              + header.index()
-              + " of term "
-              + header.term()
-              + " cannot follow "
-              + terms.last());
+          "entry %d of term %d cannot follow %s"
+              .formatted(header.index(), header.term(), terms.last()));
     }
     if (header.index() <= terms.lastIndex()) {
       observer.replaced(header.position(), header.index());

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 /// without fields, in the second sector of `log-start`. That sector exists already.
 final class RepairNotes {
   private static final long MAGIC = 0x7261667463746c52L; // "raftctlR"
+  private static final int VERSION = 1;
   private static final int COMMON_AT = ControlBlock.BYTES;
 
   private final Disk disk;
@@ -38,12 +39,11 @@ final class RepairNotes {
   static RepairNotes read(Disk disk) throws IOException {
     RepairNotes notes = new RepairNotes(disk);
     try (Disk.File file = disk.open(LogStart.NAME)) {
-      notes.common = ControlBlock.read(disk, LogStart.NAME, file, COMMON_AT, MAGIC) != null;
+      notes.common =
+          ControlBlock.read(disk, LogStart.NAME, file, COMMON_AT, MAGIC, VERSION) != null;
     }
     for (String name : disk.list()) {
-      if (SegmentName.isRepair(name)) {
-        notes.segments.add(SegmentName.repaired(name));
-      } else if (notes.common && SegmentName.is(name)) {
+      if (SegmentName.isRepair(name) || (notes.common && SegmentName.is(name))) {
         notes.segments.add(SegmentName.number(name));
       }
     }
@@ -63,7 +63,7 @@ final class RepairNotes {
         // This sync is a precaution: no crash is known that needs it.
         disk.syncDirectory();
       } catch (NoRoomException e) {
-        writeCommon(ControlBlock.seal(ControlBlock.begin(MAGIC)));
+        writeCommon(ControlBlock.seal(ControlBlock.begin(MAGIC, VERSION)));
         common = true;
       }
     }

@@ -168,7 +168,7 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
   }
 
   /// Whether a copy of the header is damaged.
-  boolean isHeaderDamaged() throws IOException {
+  boolean isHeaderDamaged() {
     for (int place : headerPlaces()) {
       if (!holdsHeader(place)) {
         return true;
@@ -200,14 +200,10 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
     }
   }
 
-  private boolean holdsHeader(int place) throws IOException {
+  private boolean holdsHeader(int place) {
     ByteBuffer found = ByteBuffer.allocate(ControlBlock.BYTES);
-    try {
-      file.read(found, place);
-    } catch (IOException e) {
-      return false;
-    }
-    return found.clear().equals(header.duplicate().clear());
+    return BlockWriter.isReadable(file, found, place)
+        && found.clear().equals(header.duplicate().clear());
   }
 
   private List<Integer> headerPlaces() {

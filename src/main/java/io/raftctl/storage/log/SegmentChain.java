@@ -49,7 +49,7 @@ final class SegmentChain {
     this.disk = disk;
     this.owner = owner;
     this.options = options;
-    this.spares = SpareSegments.find(disk, options.segmentBytes());
+    this.spares = new SpareSegments(disk, options.segmentBytes());
   }
 
   /// Creates the first segment of a new log.

@@ -28,9 +28,9 @@ public final class SegmentName {
     return PATTERN.matcher(name).matches();
   }
 
-  /// The number of the segment in a file of this name.
+  /// The number in the name of a segment or of a repair note.
   static long number(String name) {
-    return Long.parseLong(name, 4, name.length(), 10);
+    return Long.parseLong(name, name.indexOf('-') + 1, name.length(), 10);
   }
 
   /// The name of a removed segment that is kept for reuse ([SpareSegments]).
@@ -51,10 +51,5 @@ public final class SegmentName {
   /// Whether a file is a repair note.
   static boolean isRepair(String name) {
     return REPAIR.matcher(name).matches();
-  }
-
-  /// The number of the segment in a repair note.
-  static long repaired(String note) {
-    return Long.parseLong(note, 7, note.length(), 10);
   }
 }

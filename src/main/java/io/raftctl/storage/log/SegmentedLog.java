@@ -100,7 +100,7 @@ public final class SegmentedLog implements LogStore {
     HardStateFile hardStateFile = null;
     SegmentedLog log = null;
     try {
-      Recovery recovery = Recovery.scan(chain);
+      Recovery recovery = Recovery.scan(chain, Recovery.Observer.NONE, false);
       hardStateFile = HardStateFile.openOrReplace(disk, owner);
       log = recover(chain, recovery, hardStateFile);
       return log;

@@ -33,16 +33,11 @@ final class SpareSegments {
 
   private final Deque<String> names = new ConcurrentLinkedDeque<>();
 
-  private SpareSegments(Disk disk, int bytes) {
+  /// Finds the spares of a previous process.
+  SpareSegments(Disk disk, int bytes) throws IOException {
     this.disk = disk;
     this.bytes = bytes;
-  }
-
-  /// Finds the spares of a previous process.
-  static SpareSegments find(Disk disk, int bytes) throws IOException {
-    SpareSegments spares = new SpareSegments(disk, bytes);
-    disk.list().stream().filter(SegmentName::isSpare).forEach(spares.names::add);
-    return spares;
+    disk.list().stream().filter(SegmentName::isSpare).forEach(names::add);
   }
 
   /// Keeps a closed segment as a spare if it has the size of new segments and there are fewer than

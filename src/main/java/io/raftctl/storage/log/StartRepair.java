@@ -10,36 +10,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Prepares a log for new records, after a [Recovery] has read it.
-final class StartRepair {
+///
+/// @param lackingCopies the segments with copies of headers that are missing or not intact
+record StartRepair(
+    SegmentChain chain,
+    RecordReader reader,
+    Recovery found,
+    List<Patch> patches,
+    Set<Long> lackingCopies) {
   private static final int CHUNK_BYTES = 64 << 10;
-
-  private final SegmentChain chain;
-  private final RecordReader reader;
-  private final Recovery found;
-  private final List<Patch> patches;
-
-  /// The segments with copies of headers that are missing or not intact.
-  private final Set<Long> lackingCopies;
-
-  /// The numbers of the segments that were changed.
-  private final TreeSet<Long> unsynced = new TreeSet<>();
 
   /// Bytes that have to be written to restore damaged ones.
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Patch(Segment segment, int at, byte[] bytes) {}
-
-  StartRepair(
-      SegmentChain chain,
-      RecordReader reader,
-      Recovery found,
-      List<Patch> patches,
-      Set<Long> lackingCopies) {
-    this.chain = chain;
-    this.reader = reader;
-    this.found = found;
-    this.patches = patches;
-    this.lackingCopies = lackingCopies;
-  }
 
   /// Syncs all records that were found, overwrites everything after them with zeros, and restores
   /// missing copies of headers.
@@ -50,6 +33,7 @@ final class StartRepair {
   /// process was repairing.
   void run() throws IOException {
     RepairNotes notes = RepairNotes.read(chain.disk());
+    Set<Long> unsynced = new TreeSet<>(); // The numbers of the segments that were changed.
     Set<Long> underRepair = new TreeSet<>(notes.segments());
     for (Segment each : chain.all()) {
       if (each.isHeaderDamaged()) {
@@ -75,7 +59,7 @@ final class StartRepair {
         unsynced.add(each.number());
       }
     }
-    sync();
+    sync(unsynced);
     for (Segment each : chain.all()) {
       boolean lacking = lackingCopies.contains(each.number());
       boolean uncertain = each.number() >= first || underRepair.contains(each.number());
@@ -87,12 +71,12 @@ final class StartRepair {
         unsynced.add(each.number());
       }
     }
-    sync();
+    sync(unsynced);
     notes.end();
     chain.disk().syncDirectory();
   }
 
-  private void sync() throws IOException {
+  private void sync(Set<Long> unsynced) throws IOException {
     for (long number : unsynced) {
       chain.get(number).file().sync();
     }

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The data of one node of a cluster that has lost its quorum. A new cluster can be created from
@@ -48,27 +49,25 @@ public final class Survivor implements Closeable {
   private final Identity identity;
   private final HardState hardState;
   private final Inspection log;
-  private final @Nullable String snapshot;
-  private final EntryId base;
+  private @Nullable String snapshot;
+  private EntryId base = EntryId.NONE;
 
   /// The first entry that is omitted because its command is damaged on this disk, or 0.
   private final long givenUp;
 
-  private Survivor(
-      Disk disk,
-      Identity identity,
-      HardState hardState,
-      Inspection log,
-      @Nullable String snapshot,
-      EntryId base,
-      long givenUp) {
+  private Survivor(Disk disk, long givenUp) throws IOException {
     this.disk = disk;
-    this.identity = identity;
-    this.hardState = hardState;
-    this.log = log;
-    this.snapshot = snapshot;
-    this.base = base;
     this.givenUp = givenUp;
+    this.identity = DataDirectory.identity(disk);
+    this.hardState = Inspection.hardStateOrLost(disk, identity);
+    this.log = Inspection.open(disk, identity);
+    try {
+      findSnapshot();
+      requireWhole();
+    } catch (IOException | StorageException e) {
+      log.close();
+      throw e;
+    }
   }
 
   /// Reads a whole directory that no node uses.
@@ -79,24 +78,10 @@ public final class Survivor implements Closeable {
   ///   none). The new cluster must not silently lack entries that may have been acknowledged
   public static Survivor open(Disk disk, long givenUp) throws IOException {
     try {
-      return read(disk, givenUp);
+      return new Survivor(disk, givenUp);
     } catch (StorageException e) {
       // The usual advice needs a cluster that still has a majority.
       throw e.finding().equals(e.getMessage()) ? e : new StorageException(e.finding() + ADVICE, e);
-    }
-  }
-
-  private static Survivor read(Disk disk, long givenUp) throws IOException {
-    Identity identity = DataDirectory.identity(disk);
-    HardState hardState = Inspection.hardStateOrLost(disk, identity);
-    Inspection log = Inspection.open(disk, identity);
-    try {
-      Survivor survivor = withSnapshot(disk, identity, hardState, log, givenUp);
-      survivor.requireWhole();
-      return survivor;
-    } catch (IOException | StorageException e) {
-      log.close();
-      throw e;
     }
   }
 
@@ -184,7 +169,7 @@ public final class Survivor implements Closeable {
   }
 
   /// Passes on the entries after [#base()] as the new cluster has them, in order.
-  public void entries(EntryTaker taker) throws IOException {
+  public void entries(Consumer<Entry> taker) throws IOException {
     if (!keepsLog()) {
       return;
     }
@@ -192,7 +177,7 @@ public final class Survivor implements Closeable {
     Inspection.Walk walk = log.walk(base.index() + 1);
     for (Inspection.Found found = walk.next(); found != null; found = walk.next()) {
       if (!found.replaced() && found.id().index() <= last) {
-        taker.take(kept(found));
+        taker.accept(kept(found));
       }
     }
   }
@@ -253,37 +238,21 @@ public final class Survivor implements Closeable {
     }
   }
 
-  /// Receives entries one by one.
-  @FunctionalInterface
-  public interface EntryTaker {
-    void take(Entry entry) throws IOException;
-  }
-
   /// Fills an empty directory for a node of the new cluster. After a failure or a crash the call
   /// can be repeated, and no node starts with the directory until then.
   ///
-  /// @param incarnation the incarnation of the new directory
   /// @param options the options of its log
   /// @throws StorageException if the directory is in use, or the cluster's name is the old one
-  public void recoverInto(
-      Disk target,
-      String cluster,
-      NodeId node,
-      long incarnation,
-      RestoreOptions changes,
-      LogOptions options)
-      throws IOException {
-    requireOther(cluster);
-    DataDirectory.create(
-        target,
-        cluster,
-        node,
-        incarnation,
-        new DataDirectory.Origin(last().index(), changes),
+  public void recoverInto(Restore target, LogOptions options) throws IOException {
+    requireOther(target.cluster());
+    target.create(
+        last(),
         options,
-        empty -> {
-          copySnapshot(target, cluster);
-          try (SegmentedLog copy = empty.open()) {
+        owner -> {
+          if (snapshot != null) {
+            SnapshotStore.inspect(disk, identity.cluster(), snapshot, target::copySnapshot);
+          }
+          try (SegmentedLog copy = SegmentedLog.open(target.disk(), owner, options)) {
             copyLog(copy);
           }
         });
@@ -293,7 +262,7 @@ public final class Survivor implements Closeable {
   public void recoverInto(
       Disk target, String cluster, NodeId node, long incarnation, LogOptions options)
       throws IOException {
-    recoverInto(target, cluster, node, incarnation, RestoreOptions.NONE, options);
+    recoverInto(new Restore(target, cluster, node, incarnation, RestoreOptions.NONE), options);
   }
 
   @Override
@@ -301,24 +270,19 @@ public final class Survivor implements Closeable {
     log.close();
   }
 
-  /// Reads a whole snapshot to check that it is intact.
-  static long readWhole(SnapshotReader reader) throws IOException {
-    reader.sections((_, _) -> {});
-    return reader.header().last().index();
-  }
-
-  private static Survivor withSnapshot(
-      Disk disk, Identity identity, HardState hardState, Inspection log, long givenUp)
-      throws IOException {
+  /// Finds the newest intact snapshot that reaches the log.
+  private void findSnapshot() throws IOException {
     String why = "it is missing";
     for (String name : SnapshotStore.names(disk).reversed()) {
       try {
         EntryId last =
-            SnapshotStore.inspect(disk, identity.cluster(), name, Survivor::readWhole)
-                .snapshot()
+            SnapshotStore.inspect(disk, identity.cluster(), name, SnapshotReader::verify)
+                .value()
                 .last();
         if (last.index() >= log.terms().base().index()) {
-          return new Survivor(disk, identity, hardState, log, name, last, givenUp);
+          snapshot = name;
+          base = last;
+          return;
         }
       } catch (SnapshotDamagedException e) {
         why = String.valueOf(e.getMessage());
@@ -331,23 +295,12 @@ public final class Survivor implements Closeable {
           "the log begins after entry %d, and no intact snapshot has the earlier entries (%s)"
               .formatted(log.terms().base().index(), why));
     }
-    return new Survivor(disk, identity, hardState, log, null, EntryId.NONE, givenUp);
   }
 
   /// Whether the entries of the log are used. A snapshot that contradicts the log or is ahead of it
   /// replaces the log, because it holds only committed entries.
   private boolean keepsLog() {
     return log.terms().contains(base);
-  }
-
-  private void copySnapshot(Disk target, String cluster) throws IOException {
-    if (snapshot != null) {
-      SnapshotStore.inspect(
-          disk,
-          identity.cluster(),
-          snapshot,
-          reader -> Restore.copySnapshot(target, cluster, reader));
-    }
   }
 
   private void copyLog(SegmentedLog copy) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftctl.storage.offline;
 
+import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.DataDirectory.Identity;
@@ -7,13 +8,14 @@ import io.raftctl.storage.Disk;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
+import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks every byte of a data directory that matters, and reports all damage.
+/// Checks every byte that a node would read from a data directory, and reports all damage.
 public final class Verification {
   private static final int ATTEMPTS_MAX = 5;
 
@@ -47,7 +49,7 @@ public final class Verification {
       return findings.isEmpty();
     }
 
-    /// The same result with only those findings that are no write in progress.
+    /// The same result without the findings that a write in progress has caused.
     private Result with(List<String> lasting) {
       List<String> all = new ArrayList<>(notes);
       if (terms == null && lasting.isEmpty()) {
@@ -67,7 +69,7 @@ public final class Verification {
     for (int attempt = 1; ; attempt++) {
       boolean isLast = !inUse || attempt == ATTEMPTS_MAX;
       try {
-        Result result = once(disk, inUse);
+        Result result = new Verification(disk, inUse).once();
         if (result.intact() || !inUse) {
           return result;
         }
@@ -85,15 +87,9 @@ public final class Verification {
     }
   }
 
-  private static Result once(Disk disk, boolean inUse) throws IOException {
-    Verification verification = new Verification(disk, inUse);
-    verification.run();
-    return new Result(
-        verification.identity,
-        verification.terms,
-        verification.snapshotIndex,
-        verification.findings,
-        verification.notes);
+  private Result once() throws IOException {
+    run();
+    return new Result(identity, terms, snapshotIndex, findings, notes);
   }
 
   private void run() throws IOException {
@@ -108,14 +104,9 @@ public final class Verification {
           "the log, the term and vote, and the snapshots cannot be checked without the identity");
       return;
     }
-    guarded(() -> checkHardState(owner));
+    guarded(() -> findings.addAll(Inspection.hardStateRot(disk, owner)));
     guarded(() -> checkLog(owner));
     checkSnapshots(owner);
-  }
-
-  private void checkHardState(Identity owner) throws IOException {
-    Inspection.hardState(disk, owner);
-    findings.addAll(Inspection.hardStateRot(disk, owner));
   }
 
   private void checkLog(Identity owner) throws IOException {
@@ -152,9 +143,9 @@ public final class Verification {
   /// takes long enough for that.
   private void checkSnapshot(Identity owner, String name) throws IOException {
     try {
-      SnapshotStore.Loaded<Long> loaded =
-          SnapshotStore.inspect(disk, owner.cluster(), name, Survivor::readWhole);
-      snapshotIndex = Math.max(snapshotIndex, loaded.snapshot().last().index());
+      Snapshot found =
+          SnapshotStore.inspect(disk, owner.cluster(), name, SnapshotReader::verify).value();
+      snapshotIndex = Math.max(snapshotIndex, found.last().index());
     } catch (IOException e) {
       if (disk.list().contains(name)) {
         throw e;

@@ -73,12 +73,8 @@ final class IncomingSnapshot {
     return name;
   }
 
-  EntryId last() {
-    return snapshot.last();
-  }
-
-  boolean is(Snapshot other) {
-    return snapshot.equals(other);
+  Snapshot snapshot() {
+    return snapshot;
   }
 
   /// Whether another snapshot has to be received instead: one that this node has requested, one

@@ -12,67 +12,44 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// Creates the data directory of a new cluster's node from a snapshot.
+/// Creates the data directory of a new cluster's node from a snapshot, or from other data.
 ///
 /// The new cluster needs another id than the old one, so that nodes of the two refuse each other:
 /// both continue from the same index, with different entries. The members of the old cluster are
 /// not kept. Every node of the new cluster is created from the same snapshot.
-public final class Restore {
-  private Restore() {}
-
+///
+/// @param disk the new directory
+/// @param incarnation the incarnation of the new directory
+public record Restore(
+    Disk disk, String cluster, NodeId node, long incarnation, RestoreOptions changes) {
   /// Fills an empty directory. After a failure or a crash the call can be repeated, and no node
   /// starts with the directory until then.
   ///
-  /// @param incarnation the incarnation of the new directory
   /// @param source the snapshot, from its beginning
   /// @param name its name in error messages
   /// @throws SnapshotDamagedException if the snapshot is not intact
   /// @throws StorageException if the directory is in use, or the cluster's id is the old one
-  public static Snapshot into(
-      Disk disk,
-      String cluster,
-      NodeId node,
-      long incarnation,
-      RestoreOptions changes,
-      InputStream source,
-      String name)
-      throws IOException {
+  public Snapshot from(InputStream source, String name) throws IOException {
     // If the source ends before its first byte, the directory must be unfinished, too.
     DataDirectory.reserve(disk, cluster, node);
     SnapshotReader reader = new SnapshotReader(source, name);
     requireOther(reader.header(), cluster, name);
-    return into(
-        disk,
-        cluster,
-        node,
-        incarnation,
-        changes,
-        reader.header().last(),
-        writer -> copy(reader, writer));
+    return from(reader.header().last(), writer -> copy(reader, writer));
   }
 
   /// The same for a state that `body` writes.
   ///
   /// @param last the entry after which the log of the new cluster begins
-  public static Snapshot into(
-      Disk disk,
-      String cluster,
-      NodeId node,
-      long incarnation,
-      RestoreOptions changes,
-      EntryId last,
-      SnapshotStore.Body body)
-      throws IOException {
+  public Snapshot from(EntryId last, SnapshotStore.Body body) throws IOException {
     Snapshot[] restored = new Snapshot[1];
-    DataDirectory.create(
-        disk,
-        cluster,
-        node,
-        incarnation,
-        new DataDirectory.Origin(last.index(), changes),
-        new LogOptions(LogOptions.SEGMENT_BYTES_DEFAULT, Runnable::run),
-        _ -> restored[0] = SnapshotStore.open(disk, cluster).save(last, new byte[0], body));
+    create(last, LogOptions.OFFLINE, _ -> restored[0] = save(last, body));
     return restored[0];
+  }
+
+  /// The same for data that `seed` writes, and that end with the entry `last`.
+  public void create(EntryId last, LogOptions options, DataDirectory.Seed seed) throws IOException {
+    DataDirectory.Origin origin = new DataDirectory.Origin(last.index(), changes);
+    DataDirectory.create(disk, cluster, node, incarnation, origin, options, seed);
   }
 
   /// Checks that the new cluster has another id than the one from which the snapshot was taken.
@@ -88,11 +65,13 @@ public final class Restore {
     }
   }
 
-  /// Writes the snapshot of `reader` to the disk of another cluster, without its configuration.
-  public static Snapshot copySnapshot(Disk disk, String cluster, SnapshotReader reader)
-      throws IOException {
-    return SnapshotStore.open(disk, cluster)
-        .save(reader.header().last(), new byte[0], writer -> copy(reader, writer));
+  /// Writes the snapshot of `reader` to the new directory, without its configuration.
+  public Snapshot copySnapshot(SnapshotReader reader) throws IOException {
+    return save(reader.header().last(), writer -> copy(reader, writer));
+  }
+
+  private Snapshot save(EntryId last, SnapshotStore.Body body) throws IOException {
+    return SnapshotStore.open(disk, cluster).save(last, new byte[0], body);
   }
 
   private static void copy(SnapshotReader reader, SnapshotWriter writer) throws IOException {

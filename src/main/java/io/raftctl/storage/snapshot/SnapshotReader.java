@@ -72,6 +72,11 @@ public final class SnapshotReader {
     return end();
   }
 
+  /// The same without using the data.
+  public Snapshot verify() throws IOException {
+    return sections((_, _) -> {});
+  }
+
   /// Reads only the header and the trailer of a file.
   static Snapshot peek(Disk.File file, String name) throws IOException {
     SnapshotReader front = new SnapshotReader(new FileInput(file), name);

@@ -105,11 +105,6 @@ public final class SnapshotStore {
     }
   }
 
-  /// Whether a file of this name belongs to the snapshots of a data directory.
-  public static boolean isPart(String name) {
-    return name.startsWith(PREFIX) || isWritten(name) || isReceived(name);
-  }
-
   /// Whether a file is a snapshot that is being written.
   public static boolean isWritten(String name) {
     return name.equals(TEMPORARY);
@@ -240,7 +235,7 @@ public final class SnapshotStore {
   /// @throws SnapshotDamagedException if it is not
   public void verify(Snapshot snapshot) throws IOException {
     String name = name(snapshot.last());
-    Snapshot found = read(name, reader -> reader.sections((section, data) -> {})).snapshot;
+    Snapshot found = read(name, SnapshotReader::verify).snapshot;
     if (!found.equals(snapshot)) {
       throw new SnapshotDamagedException(name, 0, "another snapshot is in its place");
     }
@@ -286,7 +281,7 @@ public final class SnapshotStore {
   ///   snapshot and was ignored
   public long receive(long term, Snapshot snapshot, long position, byte[] data) throws IOException {
     IncomingSnapshot current = incoming;
-    if (current == null || !current.is(snapshot)) {
+    if (current == null || !current.snapshot().equals(snapshot)) {
       if (current != null && !current.isReplacedBy(term, snapshot)) {
         return -1;
       }
@@ -345,7 +340,7 @@ public final class SnapshotStore {
     List<Snapshot> held = snapshots;
     return current != null
         && !held.isEmpty()
-        && current.last().index() <= held.getLast().last().index();
+        && current.snapshot().last().index() <= held.getLast().last().index();
   }
 
   /// Removes such a partly received snapshot. Only the thread that receives may call this.

@@ -9,7 +9,8 @@
 /// ```
 ///
 /// Read `SnapshotFormat` first, then [io.raftctl.storage.snapshot.SnapshotStore], which describes
-/// the files in the directory and the states that a crash can leave.
+/// the files in the directory and the states that a crash can leave. `Restore` creates the
+/// directory of a new cluster's node.
 ///
 /// Imports raft and the package `storage`. Never reads a clock, starts a thread, or iterates in
 /// hash order. The content that a state machine writes into a snapshot is opaque here.

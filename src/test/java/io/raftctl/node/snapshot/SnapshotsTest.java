@@ -94,7 +94,9 @@ class SnapshotsTest {
     }
 
     List<String> files() {
-      return disk.contents().stream().filter(SnapshotStore::isPart).toList();
+      return disk.contents().stream()
+          .filter(name -> name.startsWith("snapshot") || SnapshotStore.isReceived(name))
+          .toList();
     }
 
     void receive(Snapshot snapshot, byte[] bytes) {

@@ -22,6 +22,7 @@ import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentName;
 import io.raftctl.storage.log.SegmentedLog;
+import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotFormat;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.testing.LongRun;
@@ -135,7 +136,7 @@ final class OfflineTest {
       assertThat(survivor.base()).isEqualTo(new EntryId(1, 10));
       assertThat(survivor.last()).isEqualTo(new EntryId(3, 30));
       assertThat(survivor.newTerm()).isEqualTo(8);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.hardState()).isEqualTo(new HardState(8, null));
@@ -161,7 +162,7 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 0)) {
       assertThat(survivor.lostHardState()).isTrue();
       assertThat(survivor.newTerm()).isEqualTo(4);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.hardState()).isEqualTo(new HardState(4, null));
@@ -187,7 +188,7 @@ final class OfflineTest {
       assertThatThrownBy(
               () ->
                   survivor.recoverInto(
-                      disk("target"), "test", new NodeId("1"), 7, CHANGES, OPTIONS))
+                      new Restore(disk("target"), "test", new NodeId("1"), 7, CHANGES), OPTIONS))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("another name");
     }
@@ -244,7 +245,7 @@ final class OfflineTest {
     try (Survivor survivor = Survivor.open(disk, 23)) {
       assertThat(survivor.last()).isEqualTo(new EntryId(2, 22));
       assertThat(survivor.newTerm()).as("above the terms of the omitted entries").isEqualTo(8);
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
     }
     try (SegmentedLog log = DataDirectory.open(target, "new", new NodeId("9"), 7, OPTIONS)) {
       assertThat(log.read(11, log.terms().lastIndex(), Long.MAX_VALUE))
@@ -301,9 +302,9 @@ final class OfflineTest {
     fill(disk);
     SimulatedDisk target = disk("target");
     try (Survivor survivor = Survivor.open(disk, 0)) {
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
       target.rename("identity", "identity.tmp");
-      survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
     }
     assertThat(verify(target).findings()).isEmpty();
   }
@@ -317,12 +318,14 @@ final class OfflineTest {
       for (long room = SimulatedDisk.SECTOR; room <= 4096; room += SimulatedDisk.SECTOR) {
         target.limit(room);
         assertThatThrownBy(
-                () -> survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS))
+                () ->
+                    survivor.recoverInto(
+                        new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS))
             .hasMessageContaining("target/");
         assertUnfinished(target);
       }
       target.limit(Long.MAX_VALUE);
-      survivor.recoverInto(target, "other", new NodeId("8"), 8, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(target, "other", new NodeId("8"), 8, CHANGES), OPTIONS);
     }
     assertThat(DataDirectory.identity(target).node()).isEqualTo(new NodeId("8"));
     assertThat(verify(target).findings()).isEmpty();
@@ -334,7 +337,7 @@ final class OfflineTest {
     fill(disk);
     try (Survivor survivor = Survivor.open(disk, 0)) {
       SimulatedDisk whole = disk("target");
-      survivor.recoverInto(whole, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+      survivor.recoverInto(new Restore(whole, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
       for (long operation = 1; operation <= whole.operations(); operation++) {
         for (int seed = 0; seed < 8; seed++) {
           try {
@@ -355,7 +358,7 @@ final class OfflineTest {
     for (long end : new long[] {operation, 1 + random.nextInt(40)}) {
       target.crashAfter(end);
       try {
-        survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+        survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
       } catch (SimulatedCrash e) {
         // The planned crash.
       }
@@ -369,7 +372,7 @@ final class OfflineTest {
         assertUnfinished(target);
       }
     }
-    survivor.recoverInto(target, "new", new NodeId("9"), 7, CHANGES, OPTIONS);
+    survivor.recoverInto(new Restore(target, "new", new NodeId("9"), 7, CHANGES), OPTIONS);
     assertThat(verify(target).findings()).isEmpty();
   }
 

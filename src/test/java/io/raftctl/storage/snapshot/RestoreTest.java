@@ -40,14 +40,8 @@ class RestoreTest {
   }
 
   private void restore(String cluster, byte[] source) throws IOException {
-    Restore.into(
-        target,
-        cluster,
-        NODE,
-        7,
-        new RestoreOptions(true, false),
-        new ByteArrayInputStream(source),
-        "-");
+    new Restore(target, cluster, NODE, 7, new RestoreOptions(true, false))
+        .from(new ByteArrayInputStream(source), "-");
   }
 
   /// A connection may break before the first byte of the snapshot.
