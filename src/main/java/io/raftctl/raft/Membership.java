@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// others have one. **A majority of recorded members still overlaps every other majority**: it is a
 /// majority of the voters, and each recorded member is the same node in both
 /// ([io.raftctl.raft.members.NodeIncarnation]).
-final class Membership {
+record Membership(RaftState state, Election election, Reads reads) {
   /// A node that lacks no more entries and bytes than this has caught up. Entries that were
   /// committed within the last round trip do not count.
   private static final long CATCH_UP_ENTRIES = 1_000;
@@ -54,16 +54,6 @@ final class Membership {
   /// The new voters have at least the time of so many heartbeats to answer, as a node may get no
   /// processor time for a moment: 750 ms, if the interval is 75 ms.
   private static final int HEARTBEATS_MIN = 10;
-
-  private final RaftState state;
-  private final Election election;
-  private final Reads reads;
-
-  Membership(RaftState state, Election election, Reads reads) {
-    this.state = state;
-    this.election = election;
-    this.reads = reads;
-  }
 
   void request(Input.ChangeMembers request) {
     if (!(state.role instanceof Role.Leader leader)) {

@@ -273,11 +273,11 @@ public final class Raft {
     // still know that they are lost.
     boolean changed = state.remembers() && !hardState.equals(lastHardState);
     lastHardState = changed ? hardState : lastHardState;
-    List<Entry> appended = state.out.appended();
+    List<Entry> appended = state.out.append;
     if (!appended.isEmpty()) {
       state.durable.written(state.turn, appended.getFirst().index(), appended.getLast().index());
     }
-    boolean repaired = !state.out.repaired().isEmpty();
+    boolean repaired = !state.out.repair.isEmpty();
     if (changed || repaired || !appended.isEmpty()) {
       state.writtenTurn = state.turn;
     }

@@ -144,7 +144,7 @@ final class Repair {
     if (fetch != null
         && fetch.peer().equals(reply.from())
         && fetch.snapshot().equals(reply.chunk().snapshot())) {
-      state.out.receiveChunk(reply);
+      state.out.receiveChunks.add(reply);
     }
   }
 
@@ -235,7 +235,7 @@ final class Repair {
     if (newest != null && newest.last().index() >= index) {
       return newest;
     }
-    state.out.takeSnapshot();
+    state.out.takeSnapshot = true;
     return null;
   }
 

@@ -6,19 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Replication of the log: the leader's side and the follower's (§5.3), and the commit (§5.4.2).
-final class Replication {
-  private final RaftState state;
-  private final Election election;
-  private final SnapshotTransfer snapshots;
-  private final Repair repair;
-
-  Replication(RaftState state, Election election, SnapshotTransfer snapshots, Repair repair) {
-    this.state = state;
-    this.election = election;
-    this.snapshots = snapshots;
-    this.repair = repair;
-  }
-
+record Replication(RaftState state, Election election, SnapshotTransfer snapshots, Repair repair) {
   /// Appends a client's command to the log, if this node leads and has room.
   void propose(Input.Propose proposal) {
     if (!(state.role instanceof Role.Leader leader)) {

@@ -48,7 +48,7 @@ final class SnapshotTransfer {
   }
 
   private void sendChunk(NodeId peer, Snapshot snapshot, TransferProgress transfer, long length) {
-    state.out.sendChunk(
+    state.out.sendChunks.add(
         new SnapshotWork.Chunk(
             peer, OptionalLong.of(state.term), snapshot, transfer.next(), (int) length));
     transfer.sent(length);
@@ -60,7 +60,7 @@ final class SnapshotTransfer {
     if (state.snapshots.contains(snapshot)) {
       long chunkMax = Math.min(CHUNK_BYTES_MAX, state.config.limits().messageBytesMax());
       long length = Math.min(chunkMax, snapshot.bytes() - request.position());
-      state.out.sendChunk(
+      state.out.sendChunks.add(
           new SnapshotWork.Chunk(
               request.from(), OptionalLong.empty(), snapshot, request.position(), (int) length));
     }
@@ -103,7 +103,7 @@ final class SnapshotTransfer {
         report(request.from(), last, 0);
       }
       storing = true;
-      state.out.receiveChunk(request);
+      state.out.receiveChunks.add(request);
     }
   }
 
@@ -163,7 +163,7 @@ final class SnapshotTransfer {
       if (index >= state.log.firstIndex()) {
         state.log.compactTo(index);
         state.configurations.compactTo(index);
-        state.out.compactTo(index);
+        state.out.compactTo = index;
       }
     }
   }

@@ -4,8 +4,8 @@ import io.raftctl.raft.NodeId;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -40,57 +40,29 @@ public final class ConfigurationFormat {
   private ConfigurationFormat() {}
 
   public static byte[] encode(Configuration configuration) {
-    List<Collection<NodeId>> lists =
-        List.of(
-            configuration.voters(),
-            configuration.outgoing(),
-            configuration.learners(),
-            configuration.removed(),
-            configuration.joining());
-    SortedMap<NodeId, byte[]> addresses = new TreeMap<>();
-    configuration
-        .addresses()
-        .forEach((node, text) -> addresses.put(node, text.getBytes(StandardCharsets.UTF_8)));
-    int bytes = 1 + 4;
-    for (Collection<NodeId> list : lists) {
-      bytes += 4 + list.stream().mapToInt(ConfigurationFormat::size).sum();
-    }
-    for (Map.Entry<NodeId, byte[]> member : addresses.entrySet()) {
-      bytes += size(member.getKey()) + 2 + member.getValue().length;
-    }
-    SortedMap<NodeId, Long> incarnations = configuration.incarnations();
     byte version = version(configuration);
-    if (version >= WITHOUT_FORMATS) {
-      bytes += 4 + incarnations.keySet().stream().mapToInt(node -> size(node) + 8).sum();
+    ByteBuffer buffer = ByteBuffer.allocate(nextBytesMax(configuration)).put(version);
+    put(configuration.voters(), buffer);
+    put(configuration.outgoing(), buffer);
+    put(configuration.learners(), buffer);
+    put(configuration.removed(), buffer);
+    put(configuration.joining(), buffer);
+    buffer.putInt(configuration.addresses().size());
+    for (Map.Entry<NodeId, String> member : configuration.addresses().entrySet()) {
+      byte[] address = member.getValue().getBytes(StandardCharsets.UTF_8);
+      put(member.getKey(), buffer).putShort((short) address.length).put(address);
     }
-    bytes += version == VERSION ? 4 : 0;
-    ByteBuffer buffer = ByteBuffer.allocate(bytes);
-    buffer.put(version);
-    for (Collection<NodeId> list : lists) {
-      buffer.putInt(list.size());
-      list.forEach(node -> put(node, buffer));
-    }
-    buffer.putInt(addresses.size());
-    addresses.forEach(
-        (node, address) -> {
-          put(node, buffer);
-          buffer.putShort((short) address.length).put(address);
-        });
     if (version >= WITHOUT_FORMATS) {
-      buffer.putInt(incarnations.size());
-      incarnations.forEach(
-          (node, incarnation) -> {
-            put(node, buffer);
-            buffer.putLong(incarnation);
-          });
+      buffer.putInt(configuration.incarnations().size());
+      configuration.incarnations().forEach((node, number) -> put(node, buffer).putLong(number));
     }
     if (version == VERSION) {
       buffer.putInt(configuration.formats());
     }
-    return buffer.array();
+    return Arrays.copyOf(buffer.array(), buffer.position());
   }
 
-  /// An upper limit for the bytes of the next configuration, if no new nodes are added.
+  /// An upper limit for the bytes of this configuration, and of the next one if it adds no nodes.
   public static int nextBytesMax(Configuration now) {
     return FIXED_BYTES
         + bytesMax(now.voters())
@@ -134,9 +106,14 @@ public final class ConfigurationFormat {
     return 1 + node.value().length();
   }
 
-  private static void put(NodeId node, ByteBuffer buffer) {
-    buffer.put((byte) node.value().length());
-    buffer.put(node.value().getBytes(StandardCharsets.US_ASCII));
+  private static void put(Collection<NodeId> nodes, ByteBuffer buffer) {
+    buffer.putInt(nodes.size());
+    nodes.forEach(node -> put(node, buffer));
+  }
+
+  private static ByteBuffer put(NodeId node, ByteBuffer buffer) {
+    byte[] id = node.value().getBytes(StandardCharsets.US_ASCII);
+    return buffer.put((byte) id.length).put(id);
   }
 
   /// @throws IllegalArgumentException if the bytes are no configuration of a known version, or if

@@ -106,7 +106,10 @@ public record MembershipChange(
     if (!learners.containsAll(joining)) {
       throw new IllegalArgumentException("only learners can be promoted");
     }
-    SortedSet<NodeId> removed = removed(before, before.learners());
+    SortedSet<NodeId> removed = new TreeSet<>(before.removed());
+    before.learners().stream()
+        .filter(node -> !voters.contains(node) && !learners.contains(node))
+        .forEach(removed::add);
     SortedMap<NodeId, String> allAddresses = new TreeMap<>(before.addresses());
     allAddresses.putAll(addresses);
     Configuration joint =
@@ -120,14 +123,5 @@ public record MembershipChange(
             Configuration.without(before.incarnations(), removed),
             before.formats());
     return single(before, voters) ? joint.afterJoint() : joint;
-  }
-
-  /// The nodes removed earlier, and the nodes in `leaving` that this change does not name.
-  private SortedSet<NodeId> removed(Configuration before, SortedSet<NodeId> leaving) {
-    TreeSet<NodeId> removed = new TreeSet<>(before.removed());
-    leaving.stream()
-        .filter(node -> !voters.contains(node) && !learners.contains(node))
-        .forEach(removed::add);
-    return removed;
   }
 }
