@@ -6,9 +6,9 @@
 /// ```
 ///
 /// Read [io.raftctl.store.KeyValueStore] first; it lists the commands and their replies.
-/// `ReadableText` shows typed requests and replies to people. `keyspace` has the keys with their
-/// revisions, and the requests of etcd's clients. Apart from `keyspace`, the package imports only
-/// the interface of state machines: it knows no log, no network and no clock.
+/// `ReadableText` shows typed requests and replies to people. `request` has the requests of etcd's
+/// clients, and `keyspace` the keys with their revisions. Apart from these two, the package imports
+/// only the interface of state machines: it knows no log, no network and no clock.
 @NullMarked
 package io.raftctl.store;
 

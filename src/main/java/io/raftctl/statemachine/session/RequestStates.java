@@ -8,7 +8,7 @@ import org.pcollections.TreePMap;
 ///
 /// Nearly all requests arrive in order, and are settled a moment later. They are kept in a short
 /// list, where adding one takes a single object. All others are kept in a tree.
-final class RequestStates {
+record RequestStates(@Nullable Link list, TreePMap<Long, RequestState> tree) {
   static final RequestStates EMPTY = new RequestStates(null, TreePMap.empty());
 
   /// Limits the time of a search in the list.
@@ -16,18 +16,10 @@ final class RequestStates {
 
   /// @param rest the requests with lower sequences
   /// @param count the length of the list that begins here
-  private record Link(long sequence, RequestState state, @Nullable Link rest, int count) {
+  record Link(long sequence, RequestState state, @Nullable Link rest, int count) {
     Link(long sequence, RequestState state, @Nullable Link rest) {
       this(sequence, state, rest, rest == null ? 1 : rest.count + 1);
     }
-  }
-
-  private final @Nullable Link list;
-  private final TreePMap<Long, RequestState> tree;
-
-  private RequestStates(@Nullable Link list, TreePMap<Long, RequestState> tree) {
-    this.list = list;
-    this.tree = tree;
   }
 
   static RequestStates of(TreePMap<Long, RequestState> states) {

@@ -261,6 +261,7 @@ public final class KeySpace implements StateMachine.State {
       case Request.Alarm(long id, boolean isRaised) ->
           with(new Limits(settings(), isRaised ? alarms().plus(id) : alarms().minus(id)));
       default -> {
+        RequestRules.check(request);
         Update update = new Update(this);
         yield update.applied(update.run(request));
       }
@@ -286,7 +287,7 @@ public final class KeySpace implements StateMachine.State {
   public Applied applyText(Request.Operation request) {
     Update update = new Update(this);
     try {
-      Result result = update.runUnchecked(request);
+      Result result = update.run(request);
       return new Applied(update.revision() == revision ? this : update.next(), result);
     } catch (StoreException e) {
       throw new AssertionError("text commands name no lease and no revision", e);
@@ -358,14 +359,6 @@ public final class KeySpace implements StateMachine.State {
         ? Math.clamp(revision - range.revision(), 0, KeyHistory.CHECKPOINT_EVENTS)
             / (range.keys().isSingleKey() ? 32 : 1)
         : 0;
-  }
-
-  /// Answers a request that only reads.
-  ///
-  /// @throws StoreException if it is refused
-  public Result.Range range(Request.Range range) throws StoreException {
-    RequestRules.check(range);
-    return RangeReader.read(range, revision, at(range.revision(), range.keys()));
   }
 
   /// The keys of a range at a revision; 0 or below for the newest.

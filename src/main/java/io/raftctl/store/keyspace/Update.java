@@ -68,13 +68,8 @@ final class Update {
     return eventBytes == 0 ? before.revision() : before.revision() + 1;
   }
 
+  /// Runs a request. The caller checks the [RequestRules] before, if they apply.
   Result run(Request request) throws StoreException {
-    RequestRules.check(request);
-    return runUnchecked(request);
-  }
-
-  /// The same without [RequestRules].
-  Result runUnchecked(Request request) throws StoreException {
     return switch (request) {
       case Request.Range range -> range(range);
       case Request.Put put -> {

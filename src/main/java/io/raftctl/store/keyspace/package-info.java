@@ -3,7 +3,7 @@
 ///
 /// ```
 /// Request -> RequestRules -> KeySpace.apply -> Update -> the next KeySpace, and a Result
-///                                KeySpace.range, KeySpace.events: readers, without a lock
+///                                KeySpace.at, KeySpace.events: readers, without a lock
 /// ```
 ///
 /// Read [io.raftctl.store.request.Request] first, then [io.raftctl.store.keyspace.KeySpace] and

@@ -1,7 +1,5 @@
 package io.raftctl.store.request;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -82,10 +80,6 @@ public final class Bytes implements Comparable<Bytes> {
       }
     }
     return false;
-  }
-
-  public void writeTo(OutputStream out) throws IOException {
-    out.write(bytes);
   }
 
   /// The bytes as UTF-8. Each invalid sequence becomes U+FFFD.

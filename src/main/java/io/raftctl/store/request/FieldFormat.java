@@ -50,7 +50,7 @@ public final class FieldFormat {
 
   public static void write(Bytes bytes, DataOutputStream out) throws IOException {
     out.writeInt(bytes.length());
-    bytes.writeTo(out);
+    out.write(bytes.shared());
   }
 
   public static Bytes bytes(DataInputStream in) throws IOException {

@@ -28,7 +28,8 @@ public final class RequestRules {
   public static void check(Request request, int operationsMax) throws StoreException {
     checkParts(request, operationsMax);
     if (request instanceof Request.Txn txn) {
-      checkChanges(txn);
+      checkChanges(txn.success());
+      checkChanges(txn.failure());
     }
   }
 
@@ -71,14 +72,9 @@ public final class RequestRules {
   /// The keys that a list of operations changes.
   private record Changes(Set<Bytes> puts, KeySet.Builder deletes) {}
 
-  private static void checkChanges(Request.Txn txn) throws StoreException {
-    changes(txn.success());
-    changes(txn.failure());
-  }
-
-  /// Collects the changes of one branch, in the order in which etcd does it. Both branches of an
+  /// Checks and collects the changes of one branch, in the same order as etcd. Both branches of an
   /// inner transaction may put the same key, because only one of them runs.
-  private static Changes changes(List<Request.Operation> operations) throws StoreException {
+  private static Changes checkChanges(List<Request.Operation> operations) throws StoreException {
     Changes all = new Changes(new TreeSet<>(), new KeySet.Builder());
     for (Request.Operation operation : operations) {
       // Etcd's check ignores a range without an end.
@@ -88,8 +84,8 @@ public final class RequestRules {
     }
     for (Request.Operation operation : operations) {
       if (operation instanceof Request.Txn txn) {
-        Changes success = changes(txn.success());
-        Changes failure = changes(txn.failure());
+        Changes success = checkChanges(txn.success());
+        Changes failure = checkChanges(txn.failure());
         Set<Bytes> inner = new TreeSet<>(success.puts);
         inner.addAll(failure.puts);
         for (Bytes key : inner) {

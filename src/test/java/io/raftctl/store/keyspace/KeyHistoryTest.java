@@ -31,7 +31,11 @@ class KeyHistoryTest {
   private static final KeyRange ALL = KeyRange.from(Bytes.wrap(new byte[1]));
 
   private static List<KeyValue> at(KeySpace space, long revision) throws StoreException {
-    return space.range(Request.Range.of(ALL).at(revision)).pairs();
+    return read(space, Request.Range.of(ALL).at(revision));
+  }
+
+  private static List<KeyValue> read(KeySpace space, Request.Range range) throws StoreException {
+    return ((Result.Range) space.apply(range).result()).pairs();
   }
 
   private static byte[] written(KeySpace space) throws IOException {
@@ -106,7 +110,7 @@ class KeyHistoryTest {
     for (KeySpace keys : List.of(space, read(written(space)))) {
       for (Map.Entry<Long, List<KeyValue>> copy : copies.tailMap(9_000L).entrySet()) {
         assertThat(at(keys, copy.getKey())).isEqualTo(copy.getValue());
-        assertThat(keys.range(Request.Range.of(some).at(copy.getKey())).pairs())
+        assertThat(read(keys, Request.Range.of(some).at(copy.getKey())))
             .isEqualTo(copy.getValue().stream().filter(it -> some.contains(it.key())).toList());
       }
     }

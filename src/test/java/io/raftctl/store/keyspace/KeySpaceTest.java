@@ -40,7 +40,7 @@ class KeySpaceTest {
   }
 
   private List<KeyValue> all() throws StoreException {
-    return keys.range(Request.Range.of(KeyRange.from(A))).pairs();
+    return ((Result.Range) keys.apply(Request.Range.of(KeyRange.from(A))).result()).pairs();
   }
 
   private void assertRefused(Code code, ThrowingCallable call) {
