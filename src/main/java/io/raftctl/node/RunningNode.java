@@ -145,7 +145,7 @@ public final class RunningNode implements AutoCloseable {
             machine instanceof StoreMachine keys
                 ? new MemoryGuard(new HeapMemory(), keys::quotaPermille, keys::frees)
                 : new MemoryGuard(new HeapMemory(), () -> 0, _ -> false));
-    this.notices = new StatusNotices(listener, node.counters());
+    this.notices = new StatusNotices(listener, listener.log(), node.counters());
     boolean hasLeases = config.features().checkQuorum();
     this.parts =
         new Node.Parts(loop, sessions, machine, store, tick, hasLeases, inbox::offer, inbox::put);
@@ -186,7 +186,7 @@ public final class RunningNode implements AutoCloseable {
         new RunningNode(node, config, storage, transport, machine, tick, random, listener);
     NodeStatus status = running.takeStatus();
     running.notices.noticeStart(status);
-    for (String file : storage.skippedDamaged()) {
+    for (String file : storage.snapshots().skippedDamaged()) {
       listener.log().warn(file + " is damaged and was renamed");
     }
     listener.membersChanged(status.members());
@@ -295,11 +295,7 @@ public final class RunningNode implements AutoCloseable {
   }
 
   private NodeStatus takeStatus() {
-    return NodeStatus.of(loop, leaderContactNanos(loop.raft()));
-  }
-
-  private @Nullable Long leaderContactNanos(Raft raft) {
-    Long contact = raft.leaderContactClock();
-    return contact == null || raft.leads() ? null : leaseClock.systemNanos(contact);
+    Long contact = loop.raft().leads() ? null : loop.raft().leaderContactClock();
+    return NodeStatus.of(loop, contact == null ? null : leaseClock.systemNanos(contact));
   }
 }

@@ -9,17 +9,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Reports changes between two statuses to a node's listener.
-final class StatusNotices {
-  private final NodeListener listener;
-  private final NodeLog log;
-  private final NodeCounters counters;
-
-  StatusNotices(NodeListener listener, NodeCounters counters) {
-    this.listener = listener;
-    this.log = listener.log();
-    this.counters = counters;
-  }
-
+record StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters) {
   /// Reports the damage that a node has found on its disk.
   void noticeStart(NodeStatus first) {
     noticeDamage(first.id(), Damage.NONE, first.damage());

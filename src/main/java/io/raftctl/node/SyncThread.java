@@ -1,8 +1,6 @@
 package io.raftctl.node;
 
 import io.raftctl.storage.LogStore;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -16,8 +14,8 @@ final class SyncThread implements Syncer {
   private final Consumer<Throwable> failed;
   private final NodeCounters counters;
   private final Thread thread;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition wanted = lock.newCondition();
+
+  // Guarded by this object.
   private long requestedTurn;
   private boolean closed;
 
@@ -52,25 +50,17 @@ final class SyncThread implements Syncer {
   }
 
   @Override
-  public void request(long turn) {
-    lock.lock();
-    try {
-      requestedTurn = turn;
-      wanted.signal();
-    } finally {
-      lock.unlock();
-    }
+  public synchronized void request(long turn) {
+    requestedTurn = turn;
+    notifyAll();
   }
 
   /// Waits for the current sync and starts no other. The thread is not interrupted: that would
   /// close the files during the sync.
   void close() throws InterruptedException {
-    lock.lock();
-    try {
+    synchronized (this) {
       closed = true;
-      wanted.signal();
-    } finally {
-      lock.unlock();
+      notifyAll();
     }
     thread.join();
   }
@@ -94,15 +84,10 @@ final class SyncThread implements Syncer {
   }
 
   /// @return a requested turn later than `turn`, or 0 if the thread is to end
-  private long awaitRequest(long turn) throws InterruptedException {
-    lock.lock();
-    try {
-      while (requestedTurn <= turn && !closed) {
-        wanted.await();
-      }
-      return closed ? 0 : requestedTurn;
-    } finally {
-      lock.unlock();
+  private synchronized long awaitRequest(long turn) throws InterruptedException {
+    while (requestedTurn <= turn && !closed) {
+      wait();
     }
+    return closed ? 0 : requestedTurn;
   }
 }

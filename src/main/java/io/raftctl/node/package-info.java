@@ -12,8 +12,8 @@
 ///
 /// Read [io.raftctl.node.NodeLoop] first: it is one turn, without threads and clocks, so that the
 /// simulator runs the same code. [io.raftctl.node.RunningNode] repeats it on threads and produces
-/// the ticks; `SyncThread` syncs at the same time. [io.raftctl.node.PendingRequests] holds the
-/// requests of clients until each has its [io.raftctl.node.Answer].
+/// the ticks; `SyncThread` syncs at the same time. [io.raftctl.node.Node] takes the requests of
+/// clients, and `PendingRequests` holds each until it has its [io.raftctl.node.Answer].
 /// [io.raftctl.node.CommandEnvelope] is the format of a command in the log.
 ///
 /// The loop does not wait for a sync. So a slow sync does not delay heartbeats, and turns that end

@@ -8,7 +8,6 @@ import io.raftctl.node.reply.ReplyMark;
 import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
-import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
@@ -312,7 +311,7 @@ class AsyncApplierTest {
   }
 
   private static MemoryGuard ampleMemory() {
-    return new MemoryGuard(Memory.AMPLE, () -> 0, _ -> false);
+    return new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false);
   }
 
   @Test

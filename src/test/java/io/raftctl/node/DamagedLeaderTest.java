@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.events.Purpose;
-import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
@@ -22,7 +21,7 @@ class DamagedLeaderTest {
   @Test
   void eventSaysWhyItStopsLeading() {
     LoneNode node =
-        new LoneNode(new KeyValueStore(), new MemoryGuard(Memory.AMPLE, () -> 0, _ -> false));
+        new LoneNode(new KeyValueStore(), new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false));
     NodeFeed feed =
         new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> 1_000_000, () -> false);
     node.submit("put k v".getBytes(UTF_8));

@@ -8,7 +8,6 @@ import io.raftctl.node.events.NodeFeed;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.node.events.Purpose;
-import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Input;
@@ -29,7 +28,8 @@ class ObstacleTest {
   private LoneNode start(int quotaPermille) {
     LoneNode node =
         new LoneNode(
-            new KeyValueStore(), new MemoryGuard(Memory.AMPLE, () -> quotaPermille, _ -> false));
+            new KeyValueStore(),
+            new MemoryGuard(new AmpleMemory(), () -> quotaPermille, _ -> false));
     node.submit("put k v".getBytes(UTF_8));
     node.turn();
     feed.starts(node.loop, 1_000, () -> {});

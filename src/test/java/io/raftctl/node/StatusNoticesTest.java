@@ -38,7 +38,7 @@ class StatusNoticesTest {
     for (String id : awaited) {
       nodes.add(new NodeId(id));
     }
-    new StatusNotices(listener, new NodeCounters()).noticeAwaitedTerms(nodes);
+    new StatusNotices(listener, listener.log(), new NodeCounters()).noticeAwaitedTerms(nodes);
     return lines.getLast();
   }
 

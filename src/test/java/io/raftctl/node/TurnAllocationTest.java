@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.snapshot.AppliedState;
-import io.raftctl.node.space.Memory;
 import io.raftctl.node.space.MemoryGuard;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input;
@@ -43,7 +42,7 @@ class TurnAllocationTest {
 
   private final KeyValueStore store = new KeyValueStore();
   private final LoneNode node =
-      new LoneNode(store, new MemoryGuard(Memory.AMPLE, () -> 0, _ -> false));
+      new LoneNode(store, new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false));
   private final List<Answer> answers = node.answers;
 
   /// Writes all keys.

@@ -32,8 +32,6 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
     }
   }
 
-  public static final long SNAPSHOT_BYTES_DEFAULT = 64 << 20;
-
   /// Loads the state machine from the newest usable snapshot at a start, and makes the log fit it.
   ///
   /// A snapshot may be ahead of the log or contradict it. Then a crash interrupted the installation
@@ -61,11 +59,6 @@ public record NodeStorage(LogStore log, SnapshotStore snapshots, long snapshotBy
     }
     machine.restore(loaded.value().state());
     return new Recovered(last, loaded.value().configuration());
-  }
-
-  /// The files of newer snapshots that were damaged, so that an older one was loaded.
-  public List<String> skippedDamaged() {
-    return snapshots.skippedDamaged();
   }
 
   /// The snapshots on disk.

@@ -204,15 +204,13 @@ public final class Snapshots {
         }
       }
       return true;
-    } catch (NoRoomException e) {
-      report("cannot write the snapshot at " + state.last().index() + ": " + e.getMessage());
-      if (storage.log().removeSpares()) {
-        wanted = true;
-      }
     } catch (IOException e) {
       report("cannot write the snapshot at " + state.last().index() + ": " + e.getMessage());
+      if (e instanceof NoRoomException && storage.log().removeSpares()) {
+        wanted = true;
+      }
+      return false;
     }
-    return false;
   }
 
   private void removeOutdatedIncoming() {
@@ -286,11 +284,11 @@ public final class Snapshots {
     } catch (SnapshotDamagedException e) {
       report("a snapshot from node " + from + " is damaged: " + e.getMessage());
       reportStored(from, snapshot, 0);
-    } catch (NoRoomException e) {
-      report("cannot store a snapshot from node " + from + ": " + e.getMessage());
-      storage.log().removeSpares(); // The leader sends the chunk again.
     } catch (IOException | StorageException e) {
       report("cannot store a snapshot from node " + from + ": " + e.getMessage());
+      if (e instanceof NoRoomException) {
+        storage.log().removeSpares(); // The leader sends the chunk again.
+      }
     }
   }
 

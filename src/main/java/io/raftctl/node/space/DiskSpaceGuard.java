@@ -122,7 +122,7 @@ public final class DiskSpaceGuard {
       } else if (input instanceof Input.Received received
           && received.message() instanceof Message.AppendEntries append) {
         for (Entry entry : append.entries()) {
-          demand = demand.and(entry);
+          demand = demand.andData(entry.data().length);
         }
       }
     }

@@ -5,7 +5,6 @@ import io.raftctl.raft.DiskSpace;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
-import io.raftctl.statemachine.session.SessionCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -33,7 +32,7 @@ public final class MemoryGuard {
   private static final int QUOTA_ENOUGH_PERMILLE = 900;
 
   /// 0.15 s with the default heartbeat interval of 75 ms, which has 5 ticks.
-  private static final int LOOK_TICKS = 10;
+  private static final int SAMPLE_TICKS = 10;
 
   /// 4.5 s with the default heartbeat interval: a measurement can pause all threads for a while.
   private static final int MEASURE_TICKS = 300;
@@ -59,7 +58,7 @@ public final class MemoryGuard {
     this.memory = memory;
     this.quotaPermille = quotaPermille;
     this.frees = frees;
-    look();
+    sampleHeap();
   }
 
   /// Whether the node accepts at most commands that free memory. See also [#isFull()].
@@ -90,17 +89,17 @@ public final class MemoryGuard {
   public List<Input> filter(List<Input> arrived, boolean leads, LongConsumer refuse) {
     boolean wasFull = isFull;
     count(arrived);
-    lookAtQuota(leads);
+    sampleQuota(leads);
     if (!isShort() && !wasFull) {
       return arrived;
     }
     List<Input> inputs = new ArrayList<>();
     if (isFull || wasFull) {
-      inputs.add(new Input.RoomLeft(isFull ? little(DiskSpace.AMPLE) : DiskSpace.AMPLE));
+      inputs.add(new Input.RoomLeft(isFull ? reserveOnly(DiskSpace.AMPLE) : DiskSpace.AMPLE));
     }
     for (Input input : arrived) {
       if (input instanceof Input.RoomLeft left && isFull) {
-        inputs.add(new Input.RoomLeft(little(left.room())));
+        inputs.add(new Input.RoomLeft(reserveOnly(left.room())));
       } else if (input instanceof Input.Propose proposal
           && leads
           && isShort()
@@ -119,8 +118,8 @@ public final class MemoryGuard {
     for (Input input : arrived) {
       ticks += input instanceof Input.Tick ? 1 : 0;
     }
-    if (ticks / LOOK_TICKS > before / LOOK_TICKS) {
-      look();
+    if (ticks / SAMPLE_TICKS > before / SAMPLE_TICKS) {
+      sampleHeap();
     }
     if (ticks >= MEASURE_TICKS) {
       ticks = 0;
@@ -131,7 +130,7 @@ public final class MemoryGuard {
     }
   }
 
-  private void look() {
+  private void sampleHeap() {
     int used = memory.usedPermille();
     boolean wasShort = heapIsShort;
     heapIsShort = used >= (wasShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
@@ -140,22 +139,19 @@ public final class MemoryGuard {
   }
 
   /// Only the leader refuses writes because of the quota, so only there it counts as used.
-  private void lookAtQuota(boolean leads) {
+  private void sampleQuota(boolean leads) {
     int enough = quotaIsUsed ? QUOTA_ENOUGH_PERMILLE : QUOTA_PERMILLE;
     quotaIsUsed = leads && quotaPermille.getAsInt() >= enough;
   }
 
-  private static DiskSpace little(DiskSpace onDisk) {
+  private static DiskSpace reserveOnly(DiskSpace onDisk) {
     long bytes = Math.min(onDisk.bytes(), RESERVE_BYTES);
     return new DiskSpace(true, bytes, bytes);
   }
 
   private boolean frees(Input.Propose proposal) {
-    return switch (CommandEnvelope.decode(proposal.data())) {
-      case SessionCommand.Plain(_, byte[] command) -> frees.test(command);
-      case SessionCommand.Once(_, byte[] command) -> frees.test(command);
-      case SessionCommand.Cancel _, SessionCommand.ChangeAccess _ -> true;
-    };
+    byte[] command = CommandEnvelope.decode(proposal.data()).machineCommand();
+    return command == null || frees.test(command);
   }
 
   private static boolean mayFree(Input input) {
