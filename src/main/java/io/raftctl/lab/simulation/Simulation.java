@@ -7,7 +7,6 @@ import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.invariants.DurableModel;
-import io.raftctl.lab.simulation.invariants.MemberHistory;
 import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
@@ -175,11 +174,7 @@ public final class Simulation {
   /// Adds the marks that the parts of a world have counted themselves during the run.
   private static void countAtEnd(World cluster) {
     Coverage coverage = cluster.coverage();
-    MemberHistory history = cluster.safety().history();
-    coverage.reach(Mark.MEMBERS_CHANGED, history.changes());
-    coverage.reach(Mark.NODE_JOINED, history.joins());
-    coverage.reach(Mark.JOINER_DISMISSED, history.failedJoins());
-    coverage.reach(Mark.NODE_MOVED, history.moves());
+    cluster.safety().history().marks().forEach(coverage::reach);
     coverage.reach(Mark.MESSAGE_LOST, cluster.network().lost());
     for (SimulatedNode node : cluster.machines()) {
       node.disk().countRefusedSnapshots();

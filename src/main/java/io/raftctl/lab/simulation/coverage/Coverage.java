@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.coverage;
 
+import io.raftctl.raft.role.NodeRole;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -8,18 +9,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Counts what a set of seeds has reached. Owned by the thread that runs them.
 public final class Coverage {
   /// The results of steps by role and by the name of the input's type.
-  private final Map<RoleKind, SortedMap<String, Set<StepResult>>> pairs =
-      new EnumMap<>(RoleKind.class);
+  private final Map<NodeRole, SortedMap<String, Set<StepResult>>> pairs =
+      new EnumMap<>(NodeRole.class);
 
   /// The number of times that each mark was reached.
   private final Map<Mark, Long> counts = new EnumMap<>(Mark.class);
 
-  private final CountedSet states = new CountedSet();
+  /// The hashes of the cluster's states.
+  private final Set<Long> states = new TreeSet<>();
 
   public void reach(Mark mark) {
     reach(mark, 1);
@@ -41,7 +44,7 @@ public final class Coverage {
   /// @param input the name of the type of all inputs; null if they have no single type, and then
   ///   nothing is counted
   /// @param consequences at least one
-  void step(RoleKind role, @Nullable String input, Set<StepResult> consequences) {
+  void step(NodeRole role, @Nullable String input, Set<StepResult> consequences) {
     if (input != null) {
       pairs
           .computeIfAbsent(role, _ -> new TreeMap<>())

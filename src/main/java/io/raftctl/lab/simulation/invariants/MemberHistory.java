@@ -1,19 +1,17 @@
 package io.raftctl.lab.simulation.invariants;
 
+import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /// Follows the committed configurations. Two successive ones must not allow separate decisions (§6;
 /// thesis §4.1).
 public final class MemberHistory {
   private Configuration members = Configuration.EMPTY;
-  private long changes;
-  private long joins;
-  private long failedJoins;
-  private long moves;
-
-  MemberHistory() {}
+  private final List<Mark> marks = new ArrayList<>();
 
   /// Records a committed configuration.
   void follow(Configuration now) {
@@ -22,14 +20,21 @@ public final class MemberHistory {
         "quorums: %s and then %s can decide apart",
         members,
         now);
-    changes += sameRoles(now, members) ? 0 : 1;
+    if (!sameRoles(now, members)) {
+      marks.add(Mark.MEMBERS_CHANGED);
+    }
     for (NodeId joiner : members.joining()) {
-      joins += now.votes(joiner) ? 1 : 0;
-      failedJoins += now.removed().contains(joiner) ? 1 : 0;
+      if (now.votes(joiner)) {
+        marks.add(Mark.NODE_JOINED);
+      } else if (now.removed().contains(joiner)) {
+        marks.add(Mark.JOINER_DISMISSED);
+      }
     }
     for (Map.Entry<NodeId, String> member : members.addresses().entrySet()) {
       String address = now.addresses().get(member.getKey());
-      moves += address == null || address.equals(member.getValue()) ? 0 : 1;
+      if (address != null && !address.equals(member.getValue())) {
+        marks.add(Mark.NODE_MOVED);
+      }
     }
     members = now;
   }
@@ -39,24 +44,9 @@ public final class MemberHistory {
     return members;
   }
 
-  /// The number of changes of voters or learners.
-  public long changes() {
-    return changes;
-  }
-
-  /// The number of joining nodes that became voters.
-  public long joins() {
-    return joins;
-  }
-
-  /// The number of joining nodes that were removed because they did not catch up.
-  public long failedJoins() {
-    return failedJoins;
-  }
-
-  /// The number of changed addresses.
-  public long moves() {
-    return moves;
+  /// A mark for each change of roles or addresses, in the order of the log.
+  public List<Mark> marks() {
+    return marks;
   }
 
   private static boolean sameRoles(Configuration one, Configuration other) {

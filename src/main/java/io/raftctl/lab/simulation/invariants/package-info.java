@@ -5,7 +5,8 @@
 /// `StoreHistory`, `ShownStates`, `WatchCheck`, `LockHistory` and `BudgetUse` have the promises to
 /// clients (docs/use/guarantees.md). A `Violation` names the broken rule.
 ///
-/// The package imports `node` and everything below it, and the budget, but not the simulated world.
+/// The package imports `node` and everything below it, the budget, and the marks of `coverage`, but
+/// not the simulated world.
 @NullMarked
 package io.raftctl.lab.simulation.invariants;
 

@@ -4,7 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
-import io.raftctl.lab.simulation.coverage.TurnWatch;
+import io.raftctl.lab.simulation.coverage.TurnCoverage;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.NodeInvariants;
 import io.raftctl.lab.simulation.invariants.ObservedStore;
@@ -83,7 +83,7 @@ public final class NodeRun implements AutoCloseable {
   public final SimulatedServices services;
 
   private final NodeInvariants invariants;
-  private final TurnWatch watch;
+  private final TurnCoverage turnCoverage;
   private final TurnWork work;
 
   /// The addresses of the members in `followed`, the configuration after the last turn.
@@ -153,7 +153,7 @@ public final class NodeRun implements AutoCloseable {
         world.config().core().appliesAsync()
             ? asyncApplier(machine, applied, observed)
             : new InlineApplier(machine, pending, applied);
-    watch = new TurnWatch(world.coverage());
+    turnCoverage = new TurnCoverage(world.coverage());
     invariants = new NodeInvariants(raft, store, config.limits());
     Snapshots snapshots =
         new Snapshots(
@@ -220,7 +220,7 @@ public final class NodeRun implements AutoCloseable {
   }
 
   private void send(List<Message> messages) {
-    watch.sends(messages);
+    turnCoverage.sends(messages);
     if (node.running()) { // The node is not running yet during its start.
       node.disk().sent(loop.raft(), messages);
     }
@@ -316,7 +316,7 @@ public final class NodeRun implements AutoCloseable {
   Consumer<Answer> watched(Consumer<? super Answer> done) {
     return outcome -> {
       if (outcome instanceof Answer.NotApplied) {
-        watch.refuses();
+        turnCoverage.refuses();
       }
       done.accept(outcome);
     };
@@ -354,7 +354,7 @@ public final class NodeRun implements AutoCloseable {
     final NodeRole role = raft.role();
     store.turnBegins(commit);
     world.safety().turnBegins(raft);
-    watch.begins(raft, inputs);
+    turnCoverage.begins(raft, inputs);
     work.turnBegins();
     boolean more;
     try {
@@ -365,8 +365,8 @@ public final class NodeRun implements AutoCloseable {
     }
     work.turnEnded();
     world.safety().turnEnded(raft, commit, term);
-    watch.ends(raft);
-    world.seen(id, loop);
+    turnCoverage.ends(raft);
+    world.turned(raft);
     if (raft.commitIndex() > commit) {
       world.show(id.value(), new LogProgress(raft.last(), raft.commitIndex()));
     }

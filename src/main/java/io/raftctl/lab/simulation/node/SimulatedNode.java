@@ -372,7 +372,7 @@ public final class SimulatedNode {
     clock.resume();
     trouble.nodeEnded();
     formats = FormatVersion.NEWEST;
-    world.seen(id, null);
+    world.ended(id);
     diskEffect.run();
     if (ended != null) {
       down = world.history().beginFault("node " + id + " is down", world.nowMicros());

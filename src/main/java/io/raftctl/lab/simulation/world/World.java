@@ -18,7 +18,6 @@ import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.time.Schedule;
 import io.raftctl.lab.simulation.time.Trace;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
-import io.raftctl.node.NodeLoop;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
@@ -68,7 +67,7 @@ public final class World {
       ids.add(new NodeId(Integer.toString(node)));
     }
     safety = new Safety(ids, this.injectedBug.harms() == null);
-    states = new ClusterStates(ids, observers.coverage());
+    states = new ClusterStates(ids.size(), observers.coverage());
     for (NodeId id : ids) {
       nodes.put(id, new SimulatedNode(id, this, RandomSources.of(seed, "node " + id)));
     }
@@ -227,21 +226,20 @@ public final class World {
     return observers.events();
   }
 
-  /// Records the state of a node after a turn, or after the node has ended.
-  ///
-  /// @param loop null if it is down
-  public void seen(NodeId node, @Nullable NodeLoop loop) {
-    if (loop == null) {
-      states.seen(node, null);
-      observers.events().crashes(nowMicros(), node);
-    } else {
-      states.seen(node, loop.raft());
-      observers.events().turned(nowMicros(), node);
-      HarmWatch harms = injectedBug.harms();
-      if (harms != null) {
-        harms.turned(loop.raft());
-      }
+  /// Shows the state of a node after a turn to the observers.
+  public void turned(Raft raft) {
+    states.turned(raft);
+    observers.events().turned(nowMicros(), raft.id());
+    HarmWatch harms = injectedBug.harms();
+    if (harms != null) {
+      harms.turned(raft);
     }
+  }
+
+  /// Tells the observers that a node is down.
+  public void ended(NodeId node) {
+    states.ended(node);
+    observers.events().crashes(nowMicros(), node);
   }
 
   public InjectedBug injectedBug() {

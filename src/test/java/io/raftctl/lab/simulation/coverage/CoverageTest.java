@@ -6,6 +6,7 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.role.NodeRole;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -32,12 +33,12 @@ class CoverageTest {
   @Test
   void stepCountsOncePerConsequence() {
     EnumSet<StepResult> two = EnumSet.of(StepResult.SENT, StepResult.COMMITTED);
-    coverage.step(RoleKind.LEADER, "AppendAccepted", two);
-    coverage.step(RoleKind.LEADER, "AppendAccepted", two);
+    coverage.step(NodeRole.LEADER, "AppendAccepted", two);
+    coverage.step(NodeRole.LEADER, "AppendAccepted", two);
     assertThat(coverage.pairs()).isEqualTo(2);
 
-    coverage.step(RoleKind.FOLLOWER, "AppendAccepted", EnumSet.of(StepResult.NOTHING));
-    coverage.step(RoleKind.LEADER, "TermReply", EnumSet.of(StepResult.BECAME_LEADER));
+    coverage.step(NodeRole.FOLLOWER, "AppendAccepted", EnumSet.of(StepResult.NOTHING));
+    coverage.step(NodeRole.LEADER, "TermReply", EnumSet.of(StepResult.BECAME_LEADER));
     assertThat(coverage.pairs()).isEqualTo(4);
   }
 
@@ -51,13 +52,13 @@ class CoverageTest {
             1,
             FormatVersion.NEWEST);
 
-    assertThat(TurnWatch.typeOf(List.of(clock, tick, tick))).isEqualTo("Tick");
-    assertThat(TurnWatch.typeOf(List.of(clock, beat))).isEqualTo("Heartbeat");
-    assertThat(TurnWatch.typeOf(List.of(clock, tick, beat))).isNull();
-    assertThat(TurnWatch.typeOf(List.of(beat, tick))).isNull();
-    assertThat(TurnWatch.typeOf(List.of(clock))).isNull();
+    assertThat(TurnCoverage.typeOf(List.of(clock, tick, tick))).isEqualTo("Tick");
+    assertThat(TurnCoverage.typeOf(List.of(clock, beat))).isEqualTo("Heartbeat");
+    assertThat(TurnCoverage.typeOf(List.of(clock, tick, beat))).isNull();
+    assertThat(TurnCoverage.typeOf(List.of(beat, tick))).isNull();
+    assertThat(TurnCoverage.typeOf(List.of(clock))).isNull();
 
-    coverage.step(RoleKind.LEADER, null, EnumSet.of(StepResult.SENT));
+    coverage.step(NodeRole.LEADER, null, EnumSet.of(StepResult.SENT));
     assertThat(coverage.pairs()).isZero();
   }
 

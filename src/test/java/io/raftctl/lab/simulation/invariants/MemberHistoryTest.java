@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
@@ -78,23 +79,22 @@ class MemberHistoryTest {
   void joiningNodeIsCountedWhenItVotesOrIsRemoved() {
     history.follow(joining("here"));
     history.follow(of("1234", ""));
-    assertThat(history.joins()).isEqualTo(1);
-    assertThat(history.changes()).isEqualTo(2);
+    assertThat(history.marks())
+        .containsExactly(Mark.MEMBERS_CHANGED, Mark.MEMBERS_CHANGED, Mark.NODE_JOINED);
 
     MemberHistory other = new MemberHistory();
     other.follow(joining("here"));
     other.follow(new Configuration(nodes("123"), nodes(""), nodes(""), nodes("4")));
-    assertThat(other.failedJoins()).isEqualTo(1);
-    assertThat(other.joins()).isZero();
+    assertThat(other.marks())
+        .containsExactly(Mark.MEMBERS_CHANGED, Mark.MEMBERS_CHANGED, Mark.JOINER_DISMISSED);
   }
 
   @Test
   void anotherAddressOfTheSameMemberIsAMove() {
     history.follow(joining("here"));
     history.follow(joining("here"));
-    assertThat(history.moves()).isZero();
+    assertThat(history.marks()).containsExactly(Mark.MEMBERS_CHANGED);
     history.follow(joining("there"));
-    assertThat(history.moves()).isEqualTo(1);
-    assertThat(history.changes()).isEqualTo(1);
+    assertThat(history.marks()).containsExactly(Mark.MEMBERS_CHANGED, Mark.NODE_MOVED);
   }
 }

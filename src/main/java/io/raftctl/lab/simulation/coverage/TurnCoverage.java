@@ -5,12 +5,13 @@ import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.role.NodeRole;
 import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Records the results of one node's turns.
-public final class TurnWatch {
+/// Compares a node before and after each turn, and adds the results to the [Coverage].
+public final class TurnCoverage {
   private static final int MANY = 20;
 
   private final Coverage coverage;
@@ -21,7 +22,7 @@ public final class TurnWatch {
   private final EnumSet<StepResult> consequences = EnumSet.noneOf(StepResult.class);
 
   /// The role before the turn. The next fields are also from before the turn.
-  private RoleKind role = RoleKind.DOWN;
+  private NodeRole role = NodeRole.FOLLOWER;
 
   private long term;
   private EntryId last = EntryId.NONE;
@@ -29,14 +30,14 @@ public final class TurnWatch {
   private long commitIndex;
   private Configuration members = Configuration.EMPTY;
 
-  public TurnWatch(Coverage coverage) {
+  public TurnCoverage(Coverage coverage) {
     this.coverage = coverage;
   }
 
   public void begins(Raft raft, List<Input> inputs) {
     input = typeOf(inputs);
     consequences.clear();
-    role = RoleKind.of(raft);
+    role = raft.role();
     term = raft.term();
     last = raft.last();
     firstIndex = raft.firstIndex();
@@ -83,12 +84,11 @@ public final class TurnWatch {
   }
 
   public void ends(Raft raft) {
-    RoleKind now = RoleKind.of(raft);
-    watchTerm(raft, now);
-    watchLog(raft);
+    compareTerm(raft);
+    compareLog(raft);
     if (raft.commitIndex() > commitIndex) {
       consequences.add(StepResult.COMMITTED);
-      watchCommit(raft);
+      compareCommit(raft);
     }
     if (!raft.members().equals(members)) {
       consequences.add(StepResult.MEMBERS_CHANGED);
@@ -109,31 +109,31 @@ public final class TurnWatch {
     coverage.step(role, input, consequences);
   }
 
-  private void watchTerm(Raft raft, RoleKind now) {
+  private void compareTerm(Raft raft) {
+    NodeRole now = raft.role();
     boolean sameTerm = raft.term() == term;
     if (!sameTerm) {
       consequences.add(StepResult.TERM_BEGAN);
     }
     if (now == role) {
-      if (now == RoleKind.CANDIDATE && !sameTerm) {
+      if (now == NodeRole.CANDIDATE && !sameTerm) {
         coverage.reach(Mark.ELECTION_WITHOUT_WINNER);
       }
       return;
     }
     consequences.add(became(now));
-    boolean yields = now == RoleKind.FOLLOWER || now == RoleKind.LEARNER;
-    if (role == RoleKind.LEADER && yields) {
+    boolean yields = now == NodeRole.FOLLOWER || now == NodeRole.LEARNER;
+    if (role == NodeRole.LEADER && yields) {
       coverage.reach(sameTerm ? Mark.LEADER_STEPPED_DOWN : Mark.LEADER_DEPOSED);
-    } else if (role == RoleKind.CANDIDATE && yields && sameTerm) {
+    } else if (role == NodeRole.CANDIDATE && yields && sameTerm) {
       coverage.reach(Mark.CANDIDATE_YIELDS);
-    } else if (role == RoleKind.PRE_CANDIDATE && yields) {
+    } else if (role == NodeRole.PRE_CANDIDATE && yields) {
       coverage.reach(Mark.PRE_CANDIDATE_YIELDS);
     }
   }
 
-  private static StepResult became(RoleKind role) {
+  private static StepResult became(NodeRole role) {
     return switch (role) {
-      case DOWN -> throw new AssertionError("a node that is down takes no turn");
       case FOLLOWER -> StepResult.BECAME_FOLLOWER;
       case LEARNER -> StepResult.BECAME_LEARNER;
       case PRE_CANDIDATE -> StepResult.BECAME_PRE_CANDIDATE;
@@ -142,7 +142,7 @@ public final class TurnWatch {
     };
   }
 
-  private void watchLog(Raft raft) {
+  private void compareLog(Raft raft) {
     EntryId now = raft.last();
     if (raft.firstIndex() != firstIndex) {
       boolean goesOn = raft.firstIndex() - 1 <= last.index();
@@ -161,7 +161,7 @@ public final class TurnWatch {
     }
   }
 
-  private void watchCommit(Raft raft) {
+  private void compareCommit(Raft raft) {
     if (raft.commitIndex() - commitIndex >= MANY) {
       coverage.reach(Mark.MANY_COMMITTED);
     }
