@@ -62,7 +62,7 @@ public final class SimulateCommand extends Subcommand {
       syntax.parsed(
           "--nemesis",
           "NAME,...",
-          List.of(NamedFault.words().split(",")),
+          NamedFault.words(),
           "Faults to inject into every run (default: random).",
           text -> new RunOptions(0, RunOptions.faults(text)));
   private final OptionSpec shrink =

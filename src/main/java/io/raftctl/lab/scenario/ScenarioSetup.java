@@ -1,8 +1,6 @@
 package io.raftctl.lab.scenario;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.config.WorldConfig;
@@ -61,12 +59,8 @@ final class ScenarioSetup {
     }
     Map<String, String> changed = new HashMap<>(values);
     changed.put(word, value);
-    try {
-      var _ = WorldText.world(changed);
-      values = changed;
-    } catch (IllegalArgumentException e) {
-      throw new ClusterException(Problem.of(ErrorCode.USAGE, String.valueOf(e.getMessage())));
-    }
+    var _ = WorldText.world(changed); // Refuses an invalid value.
+    values = changed;
   }
 
   private static long seed(String text) {

@@ -162,7 +162,7 @@ class NamedFaultsTest {
   void otherPropertiesAreDrawnFromTheSeed() {
     for (long seed = 1; seed <= 50; seed++) {
       RunOptions jumps = new RunOptions(7, EnumSet.of(NamedFault.CLOCK_JUMP));
-      WorldConfig drawn = RandomWorlds.of(seed).world();
+      WorldConfig drawn = RandomWorlds.of(seed, RunOptions.NONE).world();
       WorldConfig chosen = RandomWorlds.of(seed, jumps).world();
       assertThat(chosen.nodes()).isEqualTo(7);
       assertThat(chosen.faults()).containsExactly(FaultConfig.JUMPS);
@@ -172,7 +172,7 @@ class NamedFaultsTest {
       assertThat(chosen.core().limits()).isEqualTo(drawn.core().limits());
       assertThat(chosen.core().electionTicks()).isEqualTo(drawn.core().electionTicks());
       assertThat(RandomWorlds.of(seed, new RunOptions(drawn.nodes(), null)))
-          .isEqualTo(RandomWorlds.of(seed));
+          .isEqualTo(RandomWorlds.of(seed, RunOptions.NONE));
     }
   }
 }

@@ -37,7 +37,8 @@ class ShrinkTest {
 
     SimulationFailure firstFailure(Predicate<LoadConfig> paces) {
       for (long seed = 1; seed <= SEEDS; seed++) {
-        SimulationFailure failure = paces.test(RandomWorlds.of(seed).pace()) ? failure(seed) : null;
+        SimulationFailure failure =
+            paces.test(RandomWorlds.of(seed, RunOptions.NONE).pace()) ? failure(seed) : null;
         if (failure != null) {
           return failure;
         }

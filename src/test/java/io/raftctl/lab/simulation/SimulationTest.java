@@ -256,7 +256,7 @@ class SimulationTest {
         InjectedBug injectedBug, Predicate<WorldConfig> worlds, String promise) {
       boolean found = false;
       for (long seed = 1; seed <= SEARCHED && !found; seed++) {
-        if (worlds.test(RandomWorlds.of(seed).world())) {
+        if (worlds.test(RandomWorlds.of(seed, RunOptions.NONE).world())) {
           try {
             Simulation.run(seed, RunOptions.NONE, RunObservers.none(), injectedBug);
           } catch (SimulationFailure e) {

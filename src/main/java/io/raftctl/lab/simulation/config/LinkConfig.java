@@ -17,13 +17,6 @@ public record LinkConfig(
   /// Links as in one rack.
   public static final LinkConfig CALM = new LinkConfig(0, 0, 0, 1_000, false);
 
-  /// The same links over this distance. The additional delay is limited, so that it is shorter than
-  /// any distance that a seed draws.
-  LinkConfig over(long micros) {
-    return new LinkConfig(
-        lossRate, duplicateRate, micros, Math.min(delayMicrosMax, 20_000), reorders);
-  }
-
   /// The same links without losses and duplicates, and as fast as the distance allows.
   public LinkConfig withoutFaults() {
     long delayMicros = Math.min(delayMicrosMax, CALM.delayMicrosMax);

@@ -36,18 +36,10 @@ public record LoadConfig(
     pauseMicrosMax *= Math.max(1, requests / REQUESTS_MAX);
   }
 
-  /// The load of the client that uses the store with revisions. It is small in every world, so that
-  /// it costs little.
-  public LoadConfig ofStore() {
-    return new LoadConfig(
-        1,
-        1,
-        Math.max(pauseMicrosMax, busyMicros / STORE_PAUSES),
-        busyMicros,
-        faultMicrosMean,
-        aimAtLeader,
-        named,
-        durationFactor);
+  /// The longest pause of the client that uses the store with revisions. It is long in every world,
+  /// so that this client costs little.
+  public long storePauseMicrosMax() {
+    return Math.max(pauseMicrosMax, busyMicros / STORE_PAUSES);
   }
 
   /// The same requests and faults over a longer time, as in production: most faults end before the

@@ -46,9 +46,4 @@ public record NodeConfig(
   public long electionMicros() {
     return electionTicks * TICK_MICROS;
   }
-
-  NodeConfig withElections(int ticks) {
-    return new NodeConfig(
-        ticks, features, segmentBytes, snapshotBytes, limits, sessions, appliesAsync, keepsBooks);
-  }
 }

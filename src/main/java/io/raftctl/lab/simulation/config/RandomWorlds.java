@@ -27,41 +27,16 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
 
   private static final long DISTANCE_MICROS_MAX = 200_000;
 
-  /// The world of a seed.
-  public static RandomWorlds of(long seed) {
-    return of(seed, RunOptions.NONE);
-  }
-
   /// The world of a seed with the user's options.
   public static RandomWorlds of(long seed, RunOptions options) {
     RandomGenerator random = new SplittableRandom(seed).split();
     ActiveFaults faults = new ActiveFaults(options, new SplittableRandom(~seed));
-    RandomWorlds busy = new Draw(random, faults).draw(options).asSuspended(seed).asFar(seed);
-    boolean production = RandomSources.of(seed, "pace").nextInt(PRODUCTION_ONE_IN) == 0;
-    return production
-        ? new RandomWorlds(busy.world.withElections(PRODUCTION_TICKS), busy.pace.ofProduction())
-        : busy;
-  }
-
-  /// In half of the worlds with paused nodes, the whole machines are suspended.
-  private RandomWorlds asSuspended(long seed) {
-    boolean suspended =
-        world.has(FaultConfig.PAUSES) && RandomSources.of(seed, "suspension").nextBoolean();
-    return suspended ? new RandomWorlds(world.with(FaultConfig.SUSPENSIONS), pace) : this;
-  }
-
-  private RandomWorlds asFar(long seed) {
-    RandomGenerator random = RandomSources.of(seed, "distance");
-    if (random.nextInt(FAR_ONE_IN) > 0) {
-      return this;
-    }
-    long micros = random.nextLong(DISTANCE_MICROS_MIN, DISTANCE_MICROS_MAX + 1);
-    return new RandomWorlds(world.withElections(FAR_TICKS).over(micros), pace);
+    return new Draw(seed, random, faults).draw(options);
   }
 
   /// Draws the parts of a world. Their order must not change, because it determines the world of a
   /// seed.
-  private record Draw(RandomGenerator random, ActiveFaults faults) {
+  private record Draw(long seed, RandomGenerator random, ActiveFaults faults) {
     RandomWorlds draw(RunOptions options) {
       int drawn = pick(1, 2, 3, 3, 3, 4, 5, 5, 7);
       LoadConfig pace = pace();
@@ -76,7 +51,18 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
               disks(rot, possibleFaults.contains(FaultConfig.FULL_DISKS)),
               core(),
               possibleFaults);
-      return new RandomWorlds(world, pace);
+      return new RandomWorlds(world, isProduction() ? pace.ofProduction() : pace);
+    }
+
+    private boolean isProduction() {
+      return RandomSources.of(seed, "pace").nextInt(PRODUCTION_ONE_IN) == 0;
+    }
+
+    /// The distance between the nodes; 0 in most worlds.
+    private long distanceMicros() {
+      RandomGenerator own = RandomSources.of(seed, "distance");
+      boolean isFar = own.nextInt(FAR_ONE_IN) == 0;
+      return isFar ? own.nextLong(DISTANCE_MICROS_MIN, DISTANCE_MICROS_MAX + 1) : 0;
     }
 
     private LoadConfig pace() {
@@ -97,11 +83,13 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     }
 
     private LinkConfig links() {
+      // Between distant nodes, the additional delay is shorter than any distance.
+      long delayMicrosMax = distanceMicros() > 0 ? 20_000 : Long.MAX_VALUE;
       return new LinkConfig(
           faults.rate(pick(0, 0, 1, 5, 30) / 100.0),
           faults.rate(pick(0, 0, 5, 50) / 100.0),
-          0,
-          pick(500, 2_000, 20_000, 150_000),
+          distanceMicros(),
+          Math.min(delayMicrosMax, pick(500, 2_000, 20_000, 150_000)),
           oneIn(3));
     }
 
@@ -137,8 +125,10 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     }
 
     private NodeConfig core() {
+      int drawn = pick(4, 10, 30);
+      int busyTicks = distanceMicros() > 0 ? FAR_TICKS : drawn;
       return new NodeConfig(
-          pick(4, 10, 30),
+          isProduction() ? PRODUCTION_TICKS : busyTicks,
           new RaftConfig.Features(!oneIn(4), !oneIn(4)),
           pick(2 << 10, 2 << 10, 4 << 10, 16 << 10, 256 << 10),
           Math.min(
@@ -164,6 +154,9 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
       put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneIn(2)));
       put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)));
       put(all, FaultConfig.PAUSES, faults.hasNameless(oneIn(4)));
+      // In half of the worlds with paused nodes, the whole machines are suspended.
+      boolean suspends = RandomSources.of(seed, "suspension").nextBoolean();
+      put(all, FaultConfig.SUSPENSIONS, suspends && all.contains(FaultConfig.PAUSES));
       put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK_JUMP, oneIn(4)));
       put(all, FaultConfig.TRANSFERS, faults.hasNameless(oneIn(3)));
       put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));

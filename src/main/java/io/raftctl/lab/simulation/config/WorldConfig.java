@@ -29,23 +29,6 @@ public record WorldConfig(
     faults = sorted;
   }
 
-  /// The same world with this distance between nodes.
-  WorldConfig over(long distanceMicros) {
-    return new WorldConfig(nodes, spares, links.over(distanceMicros), disks, core, faults);
-  }
-
-  /// The same world with another fault.
-  WorldConfig with(FaultConfig fault) {
-    EnumSet<FaultConfig> more = EnumSet.of(fault);
-    more.addAll(faults);
-    return new WorldConfig(nodes, spares, links, disks, core, more);
-  }
-
-  /// The same world with this election timeout.
-  WorldConfig withElections(int ticks) {
-    return new WorldConfig(nodes, spares, links, disks, core.withElections(ticks), faults);
-  }
-
   /// Whether this fault may occur.
   public boolean has(FaultConfig fault) {
     return faults.contains(fault);

@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.config;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.simulation.time.Millis;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.RaftConfig.Limits;
@@ -39,9 +40,14 @@ public final class WorldText {
   /// Parses a world.
   ///
   /// @param properties the values by name; each name is in [#WORDS]
-  /// @throws IllegalArgumentException if a value is invalid
+  /// @throws ClusterException if a value is invalid
   public static WorldConfig world(Map<String, String> properties) {
-    return new WorldText(properties).world();
+    try {
+      return new WorldText(properties).world();
+    } catch (
+        IllegalArgumentException e) { // A malformed time, or limits that contradict each other.
+      throw ClusterException.usage(String.valueOf(e.getMessage()), "");
+    }
   }
 
   /// The properties from which [#world] creates the same world. Those that may be missing are left
@@ -64,10 +70,10 @@ public final class WorldText {
     NodeConfig core = world.core();
     Limits limits = core.limits();
     Map<String, String> properties = new LinkedHashMap<>();
-    properties.put("nodes", text(world.nodes()));
-    properties.put("spares", text(world.spares()));
+    properties.put("nodes", Long.toString(world.nodes()));
+    properties.put("spares", Long.toString(world.spares()));
     properties.put("features", features(core.features()));
-    properties.put("election-ticks", text(core.electionTicks()));
+    properties.put("election-ticks", Long.toString(core.electionTicks()));
     properties.put("distance", Millis.text(world.links().distanceMicros()));
     properties.put("delay", Millis.text(world.links().delayMicrosMax()));
     properties.put("loss", percent(world.links().lossRate()));
@@ -79,15 +85,15 @@ public final class WorldText {
     properties.put("misdirection", onOff(world.disks().misdirects()));
     properties.put("vote-rot", onOff(world.disks().damagesVotes()));
     properties.put("snapshot-rot", onOff(world.disks().damagesSnapshots()));
-    properties.put("snapshot-bytes", text(core.snapshotBytes()));
-    properties.put("segment-bytes", text(core.segmentBytes()));
-    properties.put("message-bytes", text(limits.messageBytesMax()));
-    properties.put("inflight-bytes", text(limits.inflightBytesMax()));
-    properties.put("uncommitted-bytes", text(limits.uncommittedBytesMax()));
-    properties.put("cache-bytes", text(limits.cacheBytesMax()));
-    properties.put("sessions", text(core.sessions().sessionsMax()));
-    properties.put("session-bytes", text(core.sessions().sessionBytesMax()));
-    properties.put("all-sessions-bytes", text(core.sessions().bytesMax()));
+    properties.put("snapshot-bytes", Long.toString(core.snapshotBytes()));
+    properties.put("segment-bytes", Long.toString(core.segmentBytes()));
+    properties.put("message-bytes", Long.toString(limits.messageBytesMax()));
+    properties.put("inflight-bytes", Long.toString(limits.inflightBytesMax()));
+    properties.put("uncommitted-bytes", Long.toString(limits.uncommittedBytesMax()));
+    properties.put("cache-bytes", Long.toString(limits.cacheBytesMax()));
+    properties.put("sessions", Long.toString(core.sessions().sessionsMax()));
+    properties.put("session-bytes", Long.toString(core.sessions().sessionBytesMax()));
+    properties.put("all-sessions-bytes", Long.toString(core.sessions().bytesMax()));
     properties.put("slow-apply", onOff(core.appliesAsync()));
     properties.put("bookkeeping", onOff(core.keepsBooks()));
     properties.put("troubles", words(world.faults()));
@@ -146,9 +152,7 @@ public final class WorldText {
     int bytes = (int) number("segment-bytes", otherwise, SEGMENT_BYTES_MIN, BYTES_MAX);
     int over = bytes % ControlBlock.BYTES;
     if (over > 0) {
-      throw new IllegalArgumentException(
-          "'%d' is not a multiple of %d; use %d"
-              .formatted(bytes, ControlBlock.BYTES, bytes - over));
+      throw invalid(bytes, "a multiple of " + ControlBlock.BYTES, "use " + (bytes - over));
     }
     return bytes;
   }
@@ -162,10 +166,6 @@ public final class WorldText {
         bytes("inflight-bytes", small ? messageBytes : usual.inflightBytesMax()),
         bytes("uncommitted-bytes", usual.uncommittedBytesMax()),
         bytes("cache-bytes", usual.cacheBytesMax()));
-  }
-
-  private static String text(long number) {
-    return Long.toString(number);
   }
 
   private long bytes(String word, long otherwise) {
@@ -183,8 +183,7 @@ public final class WorldText {
         return number;
       }
     }
-    throw new IllegalArgumentException(
-        "'%s' is not a whole number from %d to %d".formatted(value, min, max));
+    throw invalid(value, "a whole number from " + min + " to " + max, "");
   }
 
   private static String percent(double rate) {
@@ -199,7 +198,7 @@ public final class WorldText {
         return percent / 100.0;
       }
     }
-    throw new IllegalArgumentException("'" + value + "' is not a percentage from 0 to 100");
+    throw invalid(value, "a percentage from 0 to 100", "");
   }
 
   private long micros(String word, long otherwise) {
@@ -209,7 +208,7 @@ public final class WorldText {
     }
     long micros = Millis.micros(value);
     if (micros < 1 || micros > MICROS_MAX) {
-      throw new IllegalArgumentException("'" + value + "' is not a time from 0.001ms to 1 minute");
+      throw invalid(value, "a time from 0.001ms to 1 minute", "");
     }
     return micros;
   }
@@ -223,7 +222,7 @@ public final class WorldText {
     return switch (value) {
       case "on" -> true;
       case "off" -> false;
-      default -> throw new IllegalArgumentException("'" + value + "' is not on or off");
+      default -> throw invalid(value, "on or off", "");
     };
   }
 
@@ -232,8 +231,7 @@ public final class WorldText {
     return Arrays.stream(RotConfig.values())
         .filter(rot -> rot.name().toLowerCase(Locale.ROOT).equals(value))
         .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException("'" + value + "' is not none, spared or any"));
+        .orElseThrow(() -> invalid(value, "none, spared or any", ""));
   }
 
   private static String features(Features features) {
@@ -251,9 +249,7 @@ public final class WorldText {
       case "prevote" -> new Features(true, false);
       case "checkquorum" -> new Features(false, true);
       default ->
-          throw new IllegalArgumentException(
-              "'%s' is not a set of features; use all, prevote, checkquorum or paper"
-                  .formatted(value));
+          throw invalid(value, "a set of features", "use all, prevote, checkquorum or paper");
     };
   }
 
@@ -270,16 +266,20 @@ public final class WorldText {
     }
     EnumSet<FaultConfig> faults = EnumSet.noneOf(FaultConfig.class);
     for (String word : value.equals("none") ? List.<String>of() : List.of(value.split(",", -1))) {
-      faults.add(
-          Arrays.stream(FaultConfig.values())
-              .filter(fault -> fault.word().equals(word))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "'%s' is not a fault; choose from %s"
-                              .formatted(word, words(EnumSet.allOf(FaultConfig.class))))));
+      faults.add(fault(word));
     }
     return faults;
+  }
+
+  private static FaultConfig fault(String word) {
+    Set<FaultConfig> all = EnumSet.allOf(FaultConfig.class);
+    return all.stream()
+        .filter(fault -> fault.word().equals(word))
+        .findFirst()
+        .orElseThrow(() -> invalid(word, "a fault", "choose from " + words(all)));
+  }
+
+  private static ClusterException invalid(Object value, String expected, String hint) {
+    return ClusterException.usage("'" + value + "' is not " + expected, hint);
   }
 }

@@ -1,8 +1,8 @@
 package io.raftctl.lab.simulation.fault;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /// The faults that the user can choose.
 public enum NamedFault {
@@ -31,7 +31,7 @@ public enum NamedFault {
   }
 
   /// The words for all faults on the command line.
-  public static String words() {
-    return Arrays.stream(values()).map(NamedFault::word).collect(Collectors.joining(","));
+  public static List<String> words() {
+    return Arrays.stream(values()).map(NamedFault::word).toList();
   }
 }

@@ -52,15 +52,14 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
   }
 
   private static NamedFault fault(String word) {
-    return Arrays.stream(NamedFault.values())
-        .filter(fault -> fault.word().equals(word))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a nemesis; choose from %s, %s and %s"
-                        .formatted(
-                            word, NamedFault.words().replace(",", ", "), ALL_WORD, NONE_WORD)));
+    for (NamedFault fault : NamedFault.values()) {
+      if (fault.word().equals(word)) {
+        return fault;
+      }
+    }
+    throw new IllegalArgumentException(
+        "'%s' is not a nemesis; choose from %s, %s and %s"
+            .formatted(word, String.join(", ", NamedFault.words()), ALL_WORD, NONE_WORD));
   }
 
   /// The options for a command line, with a blank before each.

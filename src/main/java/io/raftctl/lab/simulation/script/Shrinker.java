@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.config.WorldText;
 import io.raftctl.lab.simulation.fault.LinkCut;
@@ -203,7 +204,7 @@ public final class Shrinker {
   private static Script calmer(Script script, Map<String, String> properties) {
     try {
       return script.with(WorldText.world(properties));
-    } catch (IllegalArgumentException e) {
+    } catch (ClusterException e) {
       return script;
     }
   }

@@ -3,6 +3,8 @@ package io.raftctl.lab.simulation.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.storage.LogOptions;
@@ -23,7 +25,7 @@ class WorldTextTest {
   @Test
   void textOfAWorldIsParsedBack() {
     for (long seed = 1; seed <= 500; seed++) {
-      WorldConfig world = RandomWorlds.of(seed).world();
+      WorldConfig world = RandomWorlds.of(seed, RunOptions.NONE).world();
       assertThat(WorldText.world(WorldText.of(world))).as("seed %d", seed).isEqualTo(world);
       WorldConfig all =
           RandomWorlds.of(seed, new RunOptions(5, EnumSet.allOf(NamedFault.class))).world();
@@ -75,6 +77,7 @@ class WorldTextTest {
   })
   void invalidValueIsRefused(String word, String value) {
     assertThatThrownBy(() -> WorldText.world(Map.of(word, value)))
-        .isInstanceOf(IllegalArgumentException.class);
+        .isInstanceOfSatisfying(
+            ClusterException.class, e -> assertThat(e.problem().code()).isEqualTo(ErrorCode.USAGE));
   }
 }

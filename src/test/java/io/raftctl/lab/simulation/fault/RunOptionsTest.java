@@ -15,7 +15,8 @@ class RunOptionsTest {
           .isEqualTo(" --nodes 3 --nemesis " + words);
     }
     assertThat(RunOptions.NONE.words()).isEmpty();
-    assertThat(RunOptions.faults(NamedFault.words())).isEqualTo(EnumSet.allOf(NamedFault.class));
+    assertThat(RunOptions.faults(String.join(",", NamedFault.words())))
+        .isEqualTo(EnumSet.allOf(NamedFault.class));
   }
 
   @Test
