@@ -9,6 +9,7 @@ import io.raftctl.lab.script.ScriptRunner;
 import io.raftctl.lab.script.Transcript;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.LineNumberReader;
@@ -49,10 +50,8 @@ final class Stage {
   private @Nullable Ran last;
 
   Stage(Failures failures, RunObservers observers, @Nullable Rule without) {
-    cluster =
-        without == null
-            ? new ScenarioCluster(observers)
-            : ScenarioCluster.without(without, observers);
+    InjectedBug bug = without == null ? InjectedBug.NONE : InjectedBug.without(without, _ -> {});
+    cluster = new ScenarioCluster(observers, bug);
     interpreter = new Interpreter(cluster, failure -> failures.report(failure, out), out);
   }
 

@@ -9,12 +9,15 @@ import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.node.Answer;
+import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.storage.log.Inspection;
 import io.raftctl.store.CommandText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -195,17 +198,31 @@ record ClientVerbs(ScenarioCluster cluster) {
   }
 
   private void log(Request request) {
-    for (ScriptedWorld.Line entry : cluster.world().log(cluster.node(request.after("dump")))) {
-      String content =
-          entry.damaged()
-              ? "damaged"
-              : switch (entry.kind()) {
-                case NO_OP -> "no-op";
-                case CONFIGURATION -> "configuration";
-                case COMMAND -> "command\t" + entry.command();
-              };
-      request.line.print(entry.id().index() + "\t" + entry.id().term() + "\t" + content);
+    NodeId node = cluster.node(request.after("dump"));
+    for (Inspection.Found entry : cluster.world().picture(node).stored()) {
+      request.line.print(entry.id().index() + "\t" + entry.id().term() + "\t" + content(entry));
     }
+  }
+
+  private static String content(Inspection.Found entry) {
+    byte[] data = entry.data();
+    if (data == null) {
+      return "damaged";
+    }
+    return switch (entry.kind()) {
+      case NO_OP -> "no-op";
+      case CONFIGURATION -> "configuration";
+      case COMMAND -> "command\t" + text(CommandEnvelope.decode(data));
+    };
+  }
+
+  private static String text(SessionCommand command) {
+    return switch (command) {
+      case SessionCommand.Plain plain -> new String(plain.command(), UTF_8);
+      case SessionCommand.Once once -> new String(once.command(), UTF_8);
+      case SessionCommand.Cancel cancel -> "cancel " + cancel.id();
+      case SessionCommand.ChangeAccess tokens -> "change tokens " + tokens.id();
+    };
   }
 
   private void transfer(Request request) {

@@ -9,14 +9,13 @@ import io.raftctl.lab.script.Nearest;
 import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.LinkCut;
-import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
@@ -34,34 +33,25 @@ import org.jspecify.annotations.Nullable;
 /// The nodes start at the first line that needs them, so the settings must come first. No time
 /// passes between two lines. An observation from another thread waits for the end of a line.
 public final class ScenarioCluster implements Cluster {
-  /// Creates the simulated nodes.
-  interface Worlds {
-    ScriptedWorld begin(long seed, WorldConfig config, RunObservers observers);
-  }
 
   private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
   static final String STATUS_HINT = "status shows the state of the nodes";
 
   private final RunObservers observers;
-  private final Worlds worlds;
+  private final InjectedBug injectedBug;
   private final ScenarioSetup setup = new ScenarioSetup();
   private final StringBuilder comment = new StringBuilder(); // For the next command.
   private @Nullable ScriptedWorld world;
   private boolean broken;
 
   public ScenarioCluster(RunObservers observers) {
-    this(observers, ScriptedWorld::new);
+    this(observers, InjectedBug.NONE);
   }
 
-  ScenarioCluster(RunObservers observers, Worlds worlds) {
+  /// A cluster whose nodes have a bug, such as a missing rule.
+  public ScenarioCluster(RunObservers observers, InjectedBug injectedBug) {
     this.observers = observers;
-    this.worlds = worlds;
-  }
-
-  /// A cluster whose nodes lack a rule.
-  public static ScenarioCluster without(Rule rule, RunObservers observers) {
-    return new ScenarioCluster(
-        observers, (seed, config, watching) -> ScriptedWorld.without(rule, seed, config, watching));
+    this.injectedBug = injectedBug;
   }
 
   /// Takes a line without a command. A comment explains the command after it, so its event comes
@@ -78,7 +68,8 @@ public final class ScenarioCluster implements Cluster {
   /// The nodes, for a command. Starts them if necessary, and passes the command's comment on.
   synchronized ScriptedWorld world() {
     if (world == null) {
-      world = worlds.begin(setup.seed(), setup.world(), observers);
+      world = new ScriptedWorld(setup.seed(), setup.world(), observers, injectedBug);
+      world.begin();
       setup.close();
     }
     if (!comment.isEmpty()) {
@@ -141,6 +132,7 @@ public final class ScenarioCluster implements Cluster {
     } catch (RuntimeException | AssertionError e) {
       broken = true;
       if (hasDeviated()) {
+        // The core halts by an assertion, so only its message tells the cause.
         boolean isAboutCommit = String.valueOf(e.getMessage()).contains("committed");
         throw ClusterException.negative(
             isAboutCommit

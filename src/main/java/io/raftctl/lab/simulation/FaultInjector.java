@@ -13,8 +13,6 @@ import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Carries out the actions of a script or of a [FaultSchedule].
 final class FaultInjector {
@@ -33,66 +31,47 @@ final class FaultInjector {
     membership = new MembershipRequests(world);
   }
 
-  /// @return whether the action was possible; if not, nothing has changed
-  boolean perform(Action action) {
+  /// Whether the current state of the world allows the action.
+  boolean isPossible(Action action) {
     return switch (action) {
-      case Action.Kill(NodeId id) -> kill(world.node(id));
-      case Action.Start(NodeId id) -> start(world.node(id));
-      case Action.Pause(NodeId id, long micros) -> pause(world.node(id), it -> it.pause(micros));
-      case Action.Suspend(NodeId id, long micros) ->
-          pause(world.node(id), it -> it.suspend(micros));
-      case Action.Jump(NodeId id, long micros) -> jump(world.node(id), micros);
-      case Action.Cut(LinkCut linkCut) -> done(() -> cut(linkCut));
-      case Action.Heal _ -> heal();
-      case Action.HandOver(NodeId asked, NodeId successor) ->
-          handOver(world.node(asked), successor);
-      case Action.Change(NodeId asked, List<NodeId> voters, List<NodeId> learners) ->
-          membership.change(world.node(asked), voters, learners);
-      case Action.Join(NodeId id) -> membership.join(world.node(id));
-      case Action.Move(NodeId id) -> done(() -> membership.move(world.node(id)));
-      case Action.LoseDisk(NodeId id) -> loseDisk(world.node(id));
-      case Action.Disk(NodeId id, DiskFault fault) ->
-          done(() -> world.node(id).disk().inject(fault));
-      case Action.Memory(NodeId id, int percent) -> done(() -> useMemory(world.node(id), percent));
-      case Action.Ask ask -> done(() -> workload.send(ask, () -> {}));
+      case Action.Kill(NodeId id) -> world.node(id).running();
+      case Action.Start(NodeId id) -> canStart(world.node(id));
+      case Action.Pause(NodeId id, _) -> world.node(id).running();
+      case Action.Suspend(NodeId id, _) -> world.node(id).running();
+      case Action.Heal _ -> !cuts.isEmpty();
+      case Action.HandOver(NodeId asked, _) -> world.node(asked).running();
+      case Action.Change(NodeId asked, _, _) -> world.node(asked).leads();
+      case Action.Join(NodeId id) -> membership.joins(world.node(id));
+      case Action.LoseDisk(NodeId id) -> world.mayLoseDisk(world.node(id));
+      case Action.Jump _, Action.Cut _, Action.Move _ -> true;
+      case Action.Disk _, Action.Memory _, Action.Ask _ -> true;
     };
   }
 
-  private static boolean done(Runnable action) {
-    action.run();
-    return true;
+  private static boolean canStart(SimulatedNode node) {
+    return !node.running() && node.failure() != MachineFailure.NEVER_UP;
   }
 
-  private static boolean kill(SimulatedNode node) {
-    return node.running() && done(node::crash);
-  }
-
-  private static boolean start(SimulatedNode node) {
-    return !node.running() && node.failure() != MachineFailure.NEVER_UP && done(node::start);
-  }
-
-  private boolean pause(SimulatedNode node, Consumer<SimulatedNode> how) {
-    if (!node.running()) {
-      return false;
+  /// Performs an action that [#isPossible].
+  void perform(Action action) {
+    switch (action) {
+      case Action.Kill(NodeId id) -> world.node(id).crash();
+      case Action.Start(NodeId id) -> world.node(id).start();
+      case Action.Pause(NodeId id, long micros) -> world.node(id).pause(micros);
+      case Action.Suspend(NodeId id, long micros) -> world.node(id).suspend(micros);
+      case Action.Jump(NodeId id, long micros) -> world.node(id).clockJumps(micros);
+      case Action.Cut(LinkCut linkCut) -> cut(linkCut);
+      case Action.Heal _ -> heal();
+      case Action.HandOver(NodeId asked, NodeId successor) -> world.node(asked).transfer(successor);
+      case Action.Change(NodeId asked, List<NodeId> voters, List<NodeId> learners) ->
+          membership.change(world.node(asked), voters, learners);
+      case Action.Join(NodeId id) -> membership.announce(world.node(id));
+      case Action.Move(NodeId id) -> membership.move(world.node(id));
+      case Action.LoseDisk(NodeId id) -> world.node(id).loseDisk();
+      case Action.Disk(NodeId id, DiskFault fault) -> world.node(id).disk().inject(fault);
+      case Action.Memory(NodeId id, int percent) -> useMemory(world.node(id), percent);
+      case Action.Ask ask -> workload.send(ask, () -> {});
     }
-    how.accept(node);
-    world.events().pauses(world.nowMicros(), node.id(), node.pausedUntilMicros());
-    return true;
-  }
-
-  private boolean jump(SimulatedNode node, long micros) {
-    NodeId id = node.id();
-    world.note(id, "the clock of " + id + " jumps ahead by " + micros / 1000 + " ms");
-    node.clockJumps(micros);
-    return true;
-  }
-
-  private static boolean handOver(SimulatedNode asked, @Nullable NodeId successor) {
-    return asked.running() && done(() -> asked.transfer(successor));
-  }
-
-  private boolean loseDisk(SimulatedNode node) {
-    return world.mayLoseDisk(node) && done(node::loseDisk);
   }
 
   private void useMemory(SimulatedNode node, int percent) {
@@ -113,12 +92,10 @@ final class FaultInjector {
     }
   }
 
-  private boolean heal() {
-    boolean cut = !cuts.isEmpty();
+  private void heal() {
     network.healAll();
     reportLinks();
     cuts.forEach(each -> each.ends(world.nowMicros()));
     cuts.clear();
-    return cut;
   }
 }

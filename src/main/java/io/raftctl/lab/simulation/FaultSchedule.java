@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Draws faults and injects them at random times.
+/// Draws faults and injects them at random times, until the world settles.
 ///
 /// It may read the state of the world to choose a fault, but each injected fault is a complete
 /// [Action].
@@ -33,7 +33,6 @@ final class FaultSchedule {
   private final List<SimulatedNode> nodes;
   private final RandomGenerator random;
   private final List<FaultKind> kinds;
-  private boolean stopped;
 
   FaultSchedule(ScriptedWorld world, LoadConfig load, RandomGenerator random) {
     this.world = world;
@@ -66,21 +65,8 @@ final class FaultSchedule {
         });
   }
 
-  /// Injects no more faults.
-  void stop() {
-    stopped = true;
-  }
-
   private void after(long micros, Runnable action) {
-    world
-        .cluster()
-        .fromOutside(
-            micros,
-            () -> {
-              if (!stopped) {
-                action.run();
-              }
-            });
+    world.cluster().fromOutside(micros, action);
   }
 
   /// Draws a duration below `micros` times the world's factor for durations.

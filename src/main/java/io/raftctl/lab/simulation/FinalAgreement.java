@@ -73,7 +73,7 @@ final class FinalAgreement {
           world.machines());
       stopRemovedNodes();
       probe();
-      world.runUntil(world.nowMicros() + 100_000);
+      world.pass(100_000);
     }
     return true;
   }
@@ -98,7 +98,7 @@ final class FinalAgreement {
                 }
               });
     }
-    world.runUntil(world.nowMicros() + HOLD_MICROS);
+    world.pass(HOLD_MICROS);
     Violation.unless(
         answered.size() == members.size(),
         "distance: only %s of %s answered a read: %s",
@@ -130,7 +130,7 @@ final class FinalAgreement {
   private void stopRemovedNodes() {
     Features features = world.config().core().features();
     if (!features.preVote() && !features.checkQuorum()) {
-      world.safety().removed().stream()
+      world.safety().members().removed().stream()
           .map(world::node)
           .filter(SimulatedNode::running)
           .forEach(SimulatedNode::crash);

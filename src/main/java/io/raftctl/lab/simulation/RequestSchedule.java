@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation;
 
-import io.raftctl.lab.simulation.config.LoadConfig;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.Request;
 import io.raftctl.lab.simulation.script.StoreRequest;
@@ -9,54 +8,46 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /// Draws the requests of a client, and their times. The client starts with several requests. Each
-/// later one follows an answer after a pause.
+/// later one follows an answer after a pause, until the world settles.
 final class RequestSchedule {
   private static final int KEYS = 4;
   private static final Consistency[] CONSISTENCIES = Consistency.values();
 
   private final int client;
   private final ScriptedWorld world;
-  private final LoadConfig pace;
+  private final long pauseMicrosMax;
   private final RandomGenerator random;
   private final Function<RandomGenerator, Request> draw;
   private int requests;
-  private boolean stopped;
 
   /// @param draw draws the next request
   RequestSchedule(
       int client,
       ScriptedWorld world,
-      LoadConfig pace,
+      long pauseMicrosMax,
       RandomGenerator random,
       Function<RandomGenerator, Request> draw) {
     this.client = client;
     this.world = world;
-    this.pace = pace;
+    this.pauseMicrosMax = pauseMicrosMax;
     this.random = random;
     this.draw = draw;
   }
 
-  void start() {
-    for (int i = 0; i < pace.requestsPerClient(); i++) {
+  void start(int simultaneousRequests) {
+    for (int i = 0; i < simultaneousRequests; i++) {
       next();
     }
   }
 
-  /// The client sends no more requests.
-  void stop() {
-    stopped = true;
-  }
-
   private void next() {
-    if (!stopped) {
-      world.cluster().fromOutside(100 + random.nextLong(pace.pauseMicrosMax()), this::ask);
+    if (!world.cluster().isSettling()) {
+      world.cluster().fromOutside(100 + random.nextLong(pauseMicrosMax), this::ask);
     }
   }
 
   private void ask() {
-    if (!stopped) {
-      world.ask(new Action.Ask(client, ++requests, draw.apply(random)), this::next);
-    }
+    world.ask(new Action.Ask(client, ++requests, draw.apply(random)), this::next);
   }
 
   /// A read or a write of a key.

@@ -99,7 +99,7 @@ public final class RuleSearch {
     int requests = rule == Rule.STORED_VOTE ? 0 : rule == Rule.READ_QUORUM ? 12 : 3;
     LoadConfig pace = new LoadConfig(1, requests, 200_000, busyMicros, 150_000, 0.5, true, 1);
     RandomGenerator demand = RandomSources.of(world.seed(), "demand");
-    new RequestSchedule(1, world, pace, demand, this::request).start();
+    new RequestSchedule(1, world, pace.pauseMicrosMax(), demand, this::request).start(requests);
     new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis")).start();
     if (rule == Rule.JOINT_CONSENSUS) {
       world.cluster().fromOutside(demand.nextLong(busyMicros), () -> removeTwo(world, demand));

@@ -11,14 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A client or an operator in a [ScriptedWorld], who waits for the answer to each request. Time
 /// passes meanwhile.
-final class ScriptedClient {
+record ScriptedClient(ScriptedWorld world) {
   private static final long RETRY_MICROS = 20_000;
-
-  private final ScriptedWorld world;
-
-  ScriptedClient(ScriptedWorld world) {
-    this.world = world;
-  }
 
   /// Repeats a request until there is an answer or the time is over.
   ///

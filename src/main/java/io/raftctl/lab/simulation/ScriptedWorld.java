@@ -5,13 +5,13 @@ import static java.util.stream.Collectors.joining;
 
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.Observation;
+import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.client.MembershipRequests;
 import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
 import io.raftctl.lab.simulation.fault.Harm;
-import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.RunObservers;
@@ -22,17 +22,14 @@ import io.raftctl.lab.simulation.world.HarmWatch;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
-import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.NodeStatus;
-import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.role.NodeRole;
-import io.raftctl.statemachine.session.SessionCommand;
-import io.raftctl.storage.log.Inspection;
+import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.store.CommandText;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,15 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// broken one ends the run with a violation.
 public final class ScriptedWorld {
 
-  /// An entry on a disk.
-  ///
-  /// @param command the command as its client wrote it; null if the entry holds none or is damaged
-  /// @param damaged whether its data are damaged
-  public record Line(EntryId id, Entry.Kind kind, @Nullable String command, boolean damaged) {}
-
   private static final long UNTIL_RESUMED = Long.MAX_VALUE;
   private static final long TURN_MICROS_MAX = 1_000;
-  private static final long CALM_SYNC_MICROS = 2_000;
 
   private final long seed;
   private final World cluster;
@@ -75,19 +65,15 @@ public final class ScriptedWorld {
   private final TreeSet<NodeId> begun = new TreeSet<>();
   private long endMicros = -1;
 
-  /// Creates a world and starts all nodes of the cluster.
-  public ScriptedWorld(long seed, WorldConfig config, RunObservers observers) {
-    this(seed, config, observers, InjectedBug.NONE);
-    begin();
-  }
+  /// Creates a world whose nodes are down until [#begin].
+  public ScriptedWorld(
+      long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
+    this.seed = seed;
+    cluster = new World(seed, config, observers, injectedBug);
 
-  /// The same with nodes that lack a rule. The run goes on after its [#harm].
-  public static ScriptedWorld without(
-      Rule rule, long seed, WorldConfig config, RunObservers observers) {
-    ScriptedWorld world =
-        new ScriptedWorld(seed, config, observers, InjectedBug.without(rule, _ -> {}));
-    world.begin();
-    return world;
+    workload = new SimulatedClients(cluster, seed);
+    injector = new FaultInjector(cluster, workload);
+    client = new ScriptedClient(this);
   }
 
   /// The first harm that the missing rule has done; null if there is none so far.
@@ -102,18 +88,10 @@ public final class ScriptedWorld {
     return harms != null && harms.hasDeviated();
   }
 
-  ScriptedWorld(long seed, WorldConfig config, RunObservers observers, InjectedBug injectedBug) {
-    this.seed = seed;
-    cluster = new World(seed, config, observers, injectedBug);
-
-    workload = new SimulatedClients(cluster, seed);
-    injector = new FaultInjector(cluster, workload);
-    client = new ScriptedClient(this);
-  }
-
   /// Starts the nodes of the cluster.
-  void begin() {
-    cluster.voters().forEach(this::start);
+  public void begin() {
+    begun.addAll(cluster.voters());
+    cluster.voters().forEach(id -> cluster.node(id).start());
   }
 
   long seed() {
@@ -124,37 +102,42 @@ public final class ScriptedWorld {
     return cluster;
   }
 
-  SimulatedClients workload() {
-    return workload;
-  }
-
   /// The time since the start of the world.
   public long nowMicros() {
     return cluster.nowMicros();
   }
 
-  /// A hash of the run, which is the same for the same seed, world and actions.
-  public long traceHash() {
-    return cluster.trace().hash();
+  /// The numbers of the run so far.
+  public Simulation.Report report() {
+    return new Simulation.Report(
+        seed,
+        cluster.trace().hash(),
+        cluster.steps(),
+        nowMicros(),
+        workload.acknowledged(),
+        workload.reads());
   }
 
   /// Performs an action; false if it is impossible in the current state.
   public boolean perform(Action action) {
-    recorder.add(cluster.steps(), nowMicros(), action);
-    boolean done = injector.perform(action);
-    if (!done) {
-      recorder.takeBack();
-    } else if (action instanceof Action.Start(NodeId started)) {
+    recorder.moveTo(cluster.steps(), nowMicros());
+    if (!injector.isPossible(action)) {
+      return false;
+    }
+    recorder.add(action);
+    injector.perform(action);
+    if (action instanceof Action.Start(NodeId started)) {
       begun.add(started);
     }
-    return done;
+    return true;
   }
 
   /// Sends a request of a client.
   ///
   /// @param ended called when the client stops waiting for the answer
   void ask(Action.Ask ask, Runnable ended) {
-    recorder.add(cluster.steps(), nowMicros(), ask);
+    recorder.moveTo(cluster.steps(), nowMicros());
+    recorder.add(ask);
     workload.send(ask, ended);
   }
 
@@ -175,16 +158,15 @@ public final class ScriptedWorld {
     cluster.network().endFaults();
     for (SimulatedNode machine : cluster.machines()) {
       machine.endFaults();
-      cluster.events().pauses(nowMicros(), machine.id(), 0);
+
       machine.start();
       begun.add(machine.id());
     }
-    cluster.limitSyncs(CALM_SYNC_MICROS);
-    workload.stop();
+    cluster.beginSettling();
     FinalAgreement agreement = new FinalAgreement(cluster);
     if (agreement.await()) {
       if (leader().isPresent()) {
-        workload.store().checkAtEnd(this::pass);
+        workload.store().checkAtEnd();
       }
       // The time limit of its reads assumes that they do not wait for those of other clients.
       if (cluster.config().links().areLong()) {
@@ -221,7 +203,7 @@ public final class ScriptedWorld {
 
   /// Lets time pass.
   public void pass(long micros) {
-    cluster.runUntil(cluster.nowMicros() + micros);
+    cluster.pass(micros);
   }
 
   /// Lets time pass until the condition holds, which is checked after each event; false if it does
@@ -237,7 +219,7 @@ public final class ScriptedWorld {
   }
 
   public NodePicture picture(NodeId id) {
-    return new NodePicture(cluster.node(id), () -> log(id).stream().map(Line::id).toList());
+    return new NodePicture(cluster.node(id));
   }
 
   /// The directions that are cut, each as `FROM>TO`.
@@ -313,15 +295,6 @@ public final class ScriptedWorld {
     return observe().leader().map(leader -> new NodeId(leader.id()));
   }
 
-  private Optional<SimulatedNode> leading() {
-    return leader().map(cluster::node);
-  }
-
-  private void start(NodeId id) {
-    begun.add(id);
-    cluster.node(id).start();
-  }
-
   /// Pauses a process until it is resumed; messages wait. False if it is down, or was paused by
   /// this method already. A pause with an end is extended.
   public boolean pause(NodeId id) {
@@ -330,7 +303,7 @@ public final class ScriptedWorld {
       return false;
     }
     node.pauseUntil(UNTIL_RESUMED);
-    cluster.events().pauses(nowMicros(), id, UNTIL_RESUMED);
+
     return true;
   }
 
@@ -341,7 +314,7 @@ public final class ScriptedWorld {
       return false;
     }
     node.pauseUntil(0);
-    cluster.events().pauses(nowMicros(), id, node.pausedUntilMicros());
+
     return true;
   }
 
@@ -358,43 +331,19 @@ public final class ScriptedWorld {
     return hit != null;
   }
 
-  /// The entries in the log of a node, committed or not; empty if there is no log yet.
-  public List<Line> log(NodeId id) {
-    List<Line> lines = new ArrayList<>();
-    EntryRot.walk(
-        cluster.node(id).storage(),
-        found -> {
-          if (!found.replaced()) {
-            lines.add(new Line(found.id(), found.kind(), command(found), found.data() == null));
-          }
-        });
-    return lines;
-  }
-
-  private static @Nullable String command(Inspection.Found found) {
-    byte[] data = found.data();
-    if (data == null || found.kind() != Entry.Kind.COMMAND) {
-      return null;
-    }
-    return switch (CommandEnvelope.decode(data)) {
-      case SessionCommand.Plain plain -> new String(plain.command(), UTF_8);
-      case SessionCommand.Once once -> new String(once.command(), UTF_8);
-      case SessionCommand.Cancel cancel -> "cancel " + cancel.id();
-      case SessionCommand.ChangeAccess tokens -> "change tokens " + tokens.id();
-    };
-  }
-
   /// Sends a command as a client that repeats it whenever this is allowed.
   ///
   /// @param at the node that is asked first; null for the leader
   public Answer submit(String command, @Nullable NodeId at, long micros) {
     SimulatedSession session = workload.newSession(known(at), false);
-    var once = new SessionCommand.Once(session.header(session.next()), command.getBytes(UTF_8));
+    RequestId id = session.next();
+    RequestHeader header = session.header(id);
+    byte[] bytes = command.getBytes(UTF_8);
     long floor = workload.answeredIndex();
     Answer last =
-        client.ask(command, at, micros, true, (node, answer) -> node.submit(once, answer));
+        client.ask(command, at, micros, true, (node, answer) -> node.submit(header, bytes, answer));
     if (!hasDeviated()) {
-      workload.onScriptedWrite(once.id(), floor, last);
+      workload.onScriptedWrite(id, floor, last);
     }
     return last;
   }
@@ -467,6 +416,6 @@ public final class ScriptedWorld {
   /// Requests a transfer of leadership as an operator. The states of the nodes show whether it
   /// succeeded.
   public void transfer(NodeId target) {
-    leading().ifPresent(leader -> leader.transfer(target));
+    leader().ifPresent(leader -> cluster.node(leader).transfer(target));
   }
 }

@@ -1,6 +1,5 @@
 package io.raftctl.lab.simulation;
 
-import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.config.LoadConfig;
 import io.raftctl.lab.simulation.config.RandomWorlds;
 import io.raftctl.lab.simulation.coverage.Coverage;
@@ -15,10 +14,9 @@ import io.raftctl.lab.simulation.script.Shrinker;
 import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.lab.simulation.world.World;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The run of one seed: a cluster of production nodes with simulated disks, network and clocks.
@@ -54,13 +52,6 @@ public final class Simulation {
     return run(seed, options, observers, InjectedBug.NONE);
   }
 
-  /// Repeats a recorded run, or a shrunk one.
-  ///
-  /// @throws SimulationFailure if the run violates an invariant
-  public static Report run(Script script) {
-    return run(script, RunObservers.none(), InjectedBug.NONE);
-  }
-
   /// A shrunk run that still fails, and the number of runs needed to find it.
   public record Shrunk(Script script, int runs) {}
 
@@ -88,7 +79,7 @@ public final class Simulation {
   private static @Nullable Script broken(
       Script script, SimulationFailure original, InjectedBug injectedBug) {
     try {
-      run(script, RunObservers.none(), injectedBug);
+      run(script, injectedBug);
       return null;
     } catch (SimulationFailure broken) {
       return broken.invariant().equals(original.invariant()) ? broken.script() : null;
@@ -97,31 +88,34 @@ public final class Simulation {
 
   static Report run(
       long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
-    return runRecorded(seed, options, observers, injectedBug).report;
+    return play(seed, options, observers, injectedBug).report();
   }
 
-  /// A run and its recorded actions.
-  record RecordedRun(Report report, Script script) {}
-
-  static RecordedRun runRecorded(
+  /// Runs a seed, and returns its world at the end.
+  static ScriptedWorld play(
       long seed, RunOptions options, RunObservers observers, InjectedBug injectedBug) {
     RandomWorlds worlds = RandomWorlds.of(seed, options);
     ScriptedWorld world = new ScriptedWorld(seed, worlds.world(), observers, injectedBug);
-    Report report = run(world, options, () -> draw(world, worlds.pace()));
-    return new RecordedRun(report, world.script());
+    run(world, options, () -> draw(world, worlds.pace()));
+    return world;
   }
 
-  static Report run(Script script, RunObservers observers, InjectedBug injectedBug) {
-    ScriptedWorld world = new ScriptedWorld(script.seed(), script.world(), observers, injectedBug);
-    return run(world, RunOptions.NONE, () -> follow(world, script));
+  /// Repeats a recorded run, or a shrunk one.
+  ///
+  /// @throws SimulationFailure if the run violates an invariant
+  static Report run(Script script, InjectedBug injectedBug) {
+    ScriptedWorld world =
+        new ScriptedWorld(script.seed(), script.world(), RunObservers.none(), injectedBug);
+    run(world, RunOptions.NONE, () -> follow(world, script));
+    return world.report();
   }
 
-  private static Report run(ScriptedWorld world, RunOptions options, Runnable action) {
+  private static void run(ScriptedWorld world, RunOptions options, Runnable action) {
     try {
       world.begin();
       action.run();
       countAtEnd(world.cluster());
-      return report(world);
+
     } catch (RuntimeException | AssertionError e) {
       throw new SimulationFailure(world, options, e);
     }
@@ -130,32 +124,20 @@ public final class Simulation {
   /// Performs the actions that the seed draws.
   private static void draw(ScriptedWorld world, LoadConfig pace) {
     world.cluster().machines().forEach(machine -> world.perform(new Action.Start(machine.id())));
-    List<RequestSchedule> requests = new ArrayList<>();
     for (int client = 1; client <= pace.clients(); client++) {
-      requests.add(
-          new RequestSchedule(
-              client,
-              world,
-              pace,
-              RandomSources.of(world.seed(), "demand " + client),
-              RequestSchedule::ofKeys));
+      RandomGenerator demand = RandomSources.of(world.seed(), "demand " + client);
+      new RequestSchedule(client, world, pace.pauseMicrosMax(), demand, RequestSchedule::ofKeys)
+          .start(pace.requestsPerClient());
     }
     if (!world.cluster().config().core().appliesAsync()) { // A program has no revisions.
-      requests.add(
-          new RequestSchedule(
-              pace.clients() + 1,
-              world,
-              pace.ofStore(),
-              RandomSources.of(world.seed(), "demand of the store"),
-              RequestSchedule::ofStore));
+      int client = pace.clients() + 1;
+      RandomGenerator demand = RandomSources.of(world.seed(), "demand of the store");
+      new RequestSchedule(
+              client, world, pace.storePauseMicrosMax(), demand, RequestSchedule::ofStore)
+          .start(1);
     }
-    requests.forEach(RequestSchedule::start);
-    FaultSchedule faults =
-        new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis"));
-    faults.start();
+    new FaultSchedule(world, pace, RandomSources.of(world.seed(), "nemesis")).start();
     world.pass(pace.busyMicros());
-    faults.stop();
-    requests.forEach(RequestSchedule::stop);
     world.settle();
   }
 
@@ -181,17 +163,5 @@ public final class Simulation {
       DurableModel model = cluster.safety().disk(node.id());
       coverage.reach(Mark.MISDIRECTED_REPAIRED, model.misdirectedRepaired());
     }
-  }
-
-  static Report report(ScriptedWorld world) {
-    World cluster = world.cluster();
-    SimulatedClients workload = world.workload();
-    return new Report(
-        world.seed(),
-        cluster.trace().hash(),
-        cluster.steps(),
-        cluster.nowMicros(),
-        workload.acknowledged(),
-        workload.reads());
   }
 }

@@ -27,7 +27,7 @@ public final class SimulationFailure extends RuntimeException {
   SimulationFailure(ScriptedWorld world, RunOptions options, Throwable cause) {
     super(cause);
     Trace trace = world.cluster().trace();
-    this.report = Simulation.report(world);
+    this.report = world.report();
     this.violation = Violation.text(cause);
     this.replay = "raftctl simulate --seed " + report.seed() + options.words();
     this.lastLines = trace.lastLines();

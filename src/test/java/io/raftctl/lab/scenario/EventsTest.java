@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -32,34 +31,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EventsTest {
   private static final Pattern REPEATED = Pattern.compile("repeat (\\d+) (.*)");
 
-  private final AtomicReference<ScriptedWorld> world = new AtomicReference<>();
-
   /// Runs a script, and compares the events with the nodes. Links and processes change between two
   /// lines only, so they are compared there.
-  private void play(List<String> lines) {
-    world.set(null);
+  private ScriptedWorld play(List<String> lines) {
     MergedEvents events = new MergedEvents();
+    ScenarioCluster cluster = new ScenarioCluster(RunObservers.of(null, events));
     Interpreter runner =
         new Interpreter(
-            new ScenarioCluster(
-                RunObservers.of(null, events),
-                (seed, config, observers) -> {
-                  world.set(new ScriptedWorld(seed, config, observers));
-                  return world.get();
-                }),
-            failure -> 1,
-            new PrintStream(new ByteArrayOutputStream(), false, UTF_8));
+            cluster, failure -> 1, new PrintStream(new ByteArrayOutputStream(), false, UTF_8));
     for (String line : lines) {
       // The script may expect that a line fails, but only a broken node ends the session.
       assertThat(runner.run(line).ends()).as(line).isFalse();
-      if (world.get() != null) {
-        events.compareLinksAndProcesses(world.get());
+      if (cluster.hasStarted()) {
+        events.compareLinksAndProcesses(cluster.world());
       }
     }
     assertThat(events.differences()).isEmpty();
     assertThat(events.ordered()).isTrue();
     assertThat(events.parsed()).isTrue();
     assertThat(events.turns()).isGreaterThan(30);
+    return cluster.world();
   }
 
   private static Stream<String> repeated(String line) {
@@ -106,9 +97,9 @@ class EventsTest {
     for (long seed = 1; seed <= Depth.count(1, 12); seed++) {
       PlayedSeed played = PlayedSeed.of(seed, RunOptions.NONE);
 
-      play(played.script().lines());
+      ScriptedWorld world = play(played.script().lines());
 
-      assertThat(world.get().traceHash()).as("seed %d", seed).isEqualTo(played.traceHash());
+      assertThat(world.report().traceHash()).as("seed %d", seed).isEqualTo(played.traceHash());
     }
   }
 }

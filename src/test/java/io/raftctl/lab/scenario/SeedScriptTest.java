@@ -7,12 +7,13 @@ import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.Interpreter.Result;
 import io.raftctl.lab.simulation.BrokenWorld;
 import io.raftctl.lab.simulation.PlayedSeed;
-import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.fault.NamedFault;
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Script;
+import io.raftctl.lab.simulation.world.Bugs;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.LongRun;
@@ -32,20 +33,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @CpuBound
 class SeedScriptTest {
   private final List<String> reports = new ArrayList<>();
-  private final List<ScriptedWorld> stages = new ArrayList<>();
+  private final List<ScenarioCluster> clusters = new ArrayList<>();
 
   /// @return whether all lines ended with 0
-  private boolean run(List<String> lines, ScenarioCluster.Worlds worlds) {
+  private boolean run(List<String> lines, InjectedBug bug) {
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), false, UTF_8);
+    clusters.add(new ScenarioCluster(RunObservers.none(), bug));
     Interpreter runner =
         new Interpreter(
-            new ScenarioCluster(
-                RunObservers.none(),
-                (seed, config, observers) -> {
-                  ScriptedWorld world = worlds.begin(seed, config, observers);
-                  stages.add(world);
-                  return world;
-                }),
+            clusters.getLast(),
             failure -> {
               reports.add(failure.problem().message());
               return 1;
@@ -63,11 +59,13 @@ class SeedScriptTest {
   private void assertSame(long seed, RunOptions choice) {
     PlayedSeed played = PlayedSeed.of(seed, choice);
 
-    boolean kept = run(played.script().lines(), ScriptedWorld::new);
+    boolean kept = run(played.script().lines(), InjectedBug.NONE);
 
     assertThat(reports).as("seed %d", seed).isEmpty();
     assertThat(kept).isTrue();
-    assertThat(stages.getLast().traceHash()).as("seed %d", seed).isEqualTo(played.traceHash());
+    assertThat(clusters.getLast().world().report().traceHash())
+        .as("seed %d", seed)
+        .isEqualTo(played.traceHash());
   }
 
   @Test
@@ -95,7 +93,7 @@ class SeedScriptTest {
       } catch (SimulationFailure failure) {
         Script left = BrokenWorld.shrink(failure, _ -> {}, () -> false).script();
 
-        assertThat(run(left.lines(), BrokenWorld::world)).isFalse();
+        assertThat(run(left.lines(), Bugs.EVERY_VOTE_IS_GRANTED)).isFalse();
         assertThat(reports.getLast())
             .startsWith("the nodes violated an invariant: " + failure.invariant());
         return;
@@ -117,7 +115,7 @@ class SeedScriptTest {
         SeedScriptTest.class.getResourceAsStream("/seeds/" + name + ".raft")) {
       String text = new String(Objects.requireNonNull(stream).readAllBytes(), UTF_8);
 
-      assertThat(run(text.lines().toList(), ScriptedWorld::new)).isTrue();
+      assertThat(run(text.lines().toList(), InjectedBug.NONE)).isTrue();
       assertThat(reports).isEmpty();
     }
   }

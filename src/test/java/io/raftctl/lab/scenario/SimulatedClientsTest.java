@@ -3,9 +3,9 @@ package io.raftctl.lab.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.script.Interpreter;
-import io.raftctl.lab.simulation.BrokenWorld;
-import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.Bugs;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The simulator checks the answers to its clients while commands of a script write the same keys.
 class SimulatedClientsTest {
   private final List<String> reports = new ArrayList<>();
-  private final Interpreter runner = runner(ScriptedWorld::new);
+  private final Interpreter runner = runner(InjectedBug.NONE);
 
-  private Interpreter runner(ScenarioCluster.Worlds worlds) {
+  private Interpreter runner(InjectedBug bug) {
     return new Interpreter(
-        new ScenarioCluster(RunObservers.none(), worlds),
+        new ScenarioCluster(RunObservers.none(), bug),
         failure -> {
           reports.add(failure.problem().message());
           return 1;
@@ -77,7 +77,7 @@ class SimulatedClientsTest {
 
   @Test
   void oldAnswerToALineOfTheScriptIsFound() {
-    Interpreter runner = runner(BrokenWorld::withStaleReads);
+    Interpreter runner = runner(Bugs.EVERY_READ_IS_STALE);
     for (String line : List.of("put k old", "partition 1 | 2 3", "wait leader", "put k new")) {
       assertThat(runner.run(line).exitCode()).as(line).isZero();
     }

@@ -8,8 +8,7 @@ import io.raftctl.lab.simulation.world.InjectedBug;
 /// The script and the trace hash of a successful seed, for tests of scripts.
 public record PlayedSeed(long traceHash, Script script) {
   public static PlayedSeed of(long seed, RunOptions choice) {
-    Simulation.RecordedRun played =
-        Simulation.runRecorded(seed, choice, RunObservers.none(), InjectedBug.NONE);
+    ScriptedWorld played = Simulation.play(seed, choice, RunObservers.none(), InjectedBug.NONE);
     return new PlayedSeed(played.report().traceHash(), played.script());
   }
 }

@@ -18,11 +18,10 @@ import org.junit.jupiter.api.Test;
 @CpuBound
 class ScriptTest {
   private static void assertSame(long seed, RunOptions choice) {
-    Simulation.RecordedRun played =
-        Simulation.runRecorded(seed, choice, RunObservers.none(), InjectedBug.NONE);
+    ScriptedWorld played = Simulation.play(seed, choice, RunObservers.none(), InjectedBug.NONE);
     Script script = played.script();
 
-    Simulation.Report again = Simulation.run(script);
+    Simulation.Report again = Simulation.run(script, InjectedBug.NONE);
 
     assertThat(again.traceHash()).as("seed %d", seed).isEqualTo(played.report().traceHash());
     assertThat(again.acknowledged()).isEqualTo(played.report().acknowledged());

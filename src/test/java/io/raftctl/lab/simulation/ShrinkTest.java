@@ -57,7 +57,7 @@ class ShrinkTest {
 
     String broken(Script script) {
       try {
-        Simulation.run(script, RunObservers.none(), injectedBug);
+        Simulation.run(script, injectedBug);
         return "";
       } catch (SimulationFailure e) {
         return e.invariant();

@@ -36,30 +36,15 @@ public final class MembershipRequests {
     this.world = world;
   }
 
-  /// Lets a node join that was not in the initial cluster.
-  ///
-  /// @return whether the node may join in this world
-  public boolean join(SimulatedNode node) {
-    boolean joins = joins(node);
-    if (joins) {
-      introduceUnlessAsking(node);
-    }
-    return joins;
-  }
-
-  private boolean joins(SimulatedNode node) {
+  /// Whether the node may join in this world.
+  public boolean joins(SimulatedNode node) {
     return world.config().has(FaultConfig.JOINS) && !world.voters().contains(node.id());
   }
 
   /// Requests a change to these voters and learners. Nodes that are joining stay learners, because
   /// the leader itself promotes or removes them.
-  ///
-  /// @return whether the node leads
-  public boolean change(
-      SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
-    if (!leader.leads()) {
-      return false;
-    }
+  public void change(SimulatedNode leader, List<NodeId> votersWanted, List<NodeId> learnersWanted) {
+
     Configuration members = leader.members();
     TreeSet<NodeId> voters = new TreeSet<>(votersWanted);
     TreeSet<NodeId> learners = new TreeSet<>(learnersWanted);
@@ -84,7 +69,6 @@ public final class MembershipRequests {
     addresses.keySet().removeIf(id -> !voters.contains(id) && !learners.contains(id));
     leader.change(
         members, new MembershipChange(voters, learners, members.joining(), addresses), _ -> {});
-    return true;
   }
 
   /// Gives a machine another address: its node restarts and tells the cluster. While some addresses
@@ -92,13 +76,14 @@ public final class MembershipRequests {
   public void move(SimulatedNode node) {
     if (world.mayMove(node)) {
       node.move();
-      introduceUnlessAsking(node);
+      announce(node);
     } else {
       world.machines().forEach(this::record);
     }
   }
 
-  private void introduceUnlessAsking(SimulatedNode node) {
+  /// Makes a node that joins or has moved send its requests, unless it does so already.
+  public void announce(SimulatedNode node) {
     if (asking.putIfAbsent(node.id(), 0) == null) {
       introduce(node);
     }

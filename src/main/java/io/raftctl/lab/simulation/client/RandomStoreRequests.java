@@ -9,20 +9,12 @@ import java.util.random.RandomGenerator;
 
 /// Draws requests to the store. They write only a few keys, so that many requests affect the same
 /// key, and read the keys of all clients.
-final class RandomStoreRequests {
+///
+/// @param known a revision that the client knows
+record RandomStoreRequests(RandomGenerator random, long known) {
   private static final int KEYS = 5;
   private static final List<Request.Target> TARGETS =
       List.of(Request.Target.values()).subList(1, Request.Target.values().length);
-
-  private final RandomGenerator random;
-
-  /// A revision that the client knows.
-  private final long known;
-
-  RandomStoreRequests(RandomGenerator random, long known) {
-    this.random = random;
-    this.known = known;
-  }
 
   /// Whether requests of the store's clients, their leases or their locks may change this key.
   static boolean mayWrite(String key) {

@@ -119,7 +119,7 @@ final class SimulatedCandidate {
   }
 
   private boolean isOver() {
-    return closed || clients.stopped() || timer.isLost(process.nanos());
+    return closed || world.isSettling() || timer.isLost(process.nanos());
   }
 
   /// Plans an action, which is dropped if the candidate has ended by then.

@@ -127,15 +127,14 @@ final class SimulatedClient {
 
     private void send(SimulatedWrite write) {
       int attempt = ++write.tries;
-      target()
-          .submit(
-              write.submission(),
-              delayed(
-                  outcome -> {
-                    if (attempt == write.tries) {
-                      onOutcome(write, outcome);
-                    }
-                  }));
+      write.sendTo(
+          target(),
+          delayed(
+              outcome -> {
+                if (attempt == write.tries) {
+                  onOutcome(write, outcome);
+                }
+              }));
       world.after(
           TRY_MICROS,
           () -> {
@@ -189,7 +188,7 @@ final class SimulatedClient {
             }
             write.session.settled(write.id);
           };
-      target().submit(write.submission(), delayed(check));
+      write.sendTo(target(), delayed(check));
     }
 
     /// The session has expired. The last attempt had no effect. If no earlier attempt is in doubt,
@@ -209,7 +208,7 @@ final class SimulatedClient {
     }
 
     private void tryAgain(SimulatedWrite write) {
-      boolean enough = workload.stopped() || random.nextInt(12) == 0;
+      boolean enough = world.isSettling() || random.nextInt(12) == 0;
       if (!enough) {
         // `tries` grows by two for each attempt.
         int doublings = Math.min(write.tries / 4, BACKOFF_DOUBLINGS_MAX);

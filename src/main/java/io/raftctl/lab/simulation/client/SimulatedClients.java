@@ -77,13 +77,12 @@ public final class SimulatedClients {
   private final StoreClients store;
   private long lastSession;
   private long reads;
-  private boolean stopped;
 
   public SimulatedClients(World world, long seed) {
     this.world = world;
 
     this.seed = seed;
-    this.store = new StoreClients(world, this, seed);
+    this.store = new StoreClients(world, seed);
   }
 
   /// Sends a request of a client.
@@ -100,11 +99,6 @@ public final class SimulatedClients {
         .send(ask, ended);
   }
 
-  /// Makes the clients begin no new requests.
-  public void stop() {
-    stopped = true;
-  }
-
   /// The clients that use revisions.
   public StoreClients store() {
     return store;
@@ -112,10 +106,6 @@ public final class SimulatedClients {
 
   ShownStates shown() {
     return shown;
-  }
-
-  boolean stopped() {
-    return stopped;
   }
 
   public long acknowledged() {
@@ -215,13 +205,13 @@ public final class SimulatedClients {
   /// Records a request in the history.
   ClientHistory.Call ask(long client, String function, String key, @Nullable Object in) {
     ClientHistory.Call call = world.history().call(client, function, key, in, world.nowMicros());
-    world.show(call.who(), call);
+    world.trace().show(call.who(), call::toString);
     world.events().asks(world.nowMicros(), null, call.number(), call.command());
     return call;
   }
 
   private void ended(ClientHistory.Call call, Conclusion outcome, @Nullable String reply) {
-    world.show(call.who(), call);
+    world.trace().show(call.who(), call::toString);
     world.events().answered(world.nowMicros(), call.number(), outcome, reply);
   }
 

@@ -31,14 +31,6 @@ final class SimulatedFeed {
 
   private static final Problem SILENT = Problem.unavailable("no node answers", "");
 
-  /// A line of the trace.
-  private record Step(KeyRange keys, Object what) {
-    @Override
-    public String toString() {
-      return "watch from %s: %s".formatted(keys.start(), what);
-    }
-  }
-
   private final StoreClients clients;
   private final World world;
   private final ClientProcess process;
@@ -93,7 +85,7 @@ final class SimulatedFeed {
   /// Begins or continues at the node that has come furthest, as raftctl does. While there are
   /// faults, it is any node half of the time, so that nodes which are behind have watches too.
   void connect() {
-    boolean isAny = !clients.stopped() && process.random.nextBoolean();
+    boolean isAny = !world.isSettling() && process.random.nextBoolean();
     SimulatedNode node = isAny ? process.anyNode() : process.furthest(failover.avoided());
     Problem end = node == null ? null : failover.chose(node.address());
     if (node == null) {
@@ -110,8 +102,7 @@ final class SimulatedFeed {
   /// @return the rule for the beginning of the watch on this connection
   WatchCheck.Start connect(SimulatedNode node) {
     world.coverage().reach(Mark.WATCH_MOVED, connections++ > 0 ? 1 : 0);
-    world.show(
-        "-", new Step(keys, "connects at revision " + cursor.next() + " to node " + node.id()));
+    show("connects at revision " + cursor.next() + " to node " + node.id());
     WatchCheck.Start start =
         check.requested(cursor.next() == 0 ? clients.answered() : clients.shown().by(node.id()));
     current = new WatchConnection(process, node, keys, cursor.next());
@@ -175,7 +166,7 @@ final class SimulatedFeed {
       return;
     }
     long next = cursor.next();
-    world.show("-", new Step(keys, reply));
+    show(reply);
     switch (reply) {
       case WatchReply.Created(_, long revision) -> {
         check.created(revision);
@@ -238,7 +229,7 @@ final class SimulatedFeed {
   /// @param connection null if no node was found
   private void fail(@Nullable WatchConnection connection, Problem problem) {
     keep(null, old);
-    world.show("-", new Step(keys, "fails: " + problem.message()));
+    show("fails: " + problem.message());
     Address node = connection == null ? null : connection.node.address();
     if (failover.failed(node, problem, process.nanos()) == null) {
       plan(Failover.PAUSE, this::connect);
@@ -250,6 +241,10 @@ final class SimulatedFeed {
   private void end() {
     close();
     ended.run();
+  }
+
+  private void show(Object what) {
+    world.trace().show("-", () -> "watch from %s: %s".formatted(keys.start(), what));
   }
 
   /// Gives the connections these places, and closes one that has none.

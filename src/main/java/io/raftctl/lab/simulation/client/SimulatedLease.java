@@ -91,7 +91,7 @@ final class SimulatedLease {
   }
 
   private void renew() {
-    if (clients.stopped()) {
+    if (world.isSettling()) {
       return;
     }
     if (renewals-- == 0) {

@@ -5,7 +5,6 @@ import io.raftctl.client.logic.Retries;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.node.Answer;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
@@ -21,7 +20,6 @@ import io.raftctl.store.request.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /// An operator who turns Auth on, gives a user a key, and takes the permission away again. From
 /// then on, no node may apply a write of this user or answer a read, however far it is behind.
@@ -71,29 +69,21 @@ final class SimulatedUser {
       done.run();
       return;
     }
+    UserChange first = changes.getFirst();
     RequestId id = new RequestId(clients.world().nextSession(), 1);
     process.callLeader(
         Retries.Kind.COMMAND,
         process.request(
             Entrance.RAFTCTL,
-            (services, caller) -> {
-              CompletableFuture<Answer> answer = new CompletableFuture<>();
-              services
-                  .commands()
-                  .submit(caller.withWriteId(id), changes.getFirst(), answer::complete);
-              return answer.thenAccept(
-                  outcome -> {
-                    if (!(outcome instanceof Answer.Done)) {
-                      throw services.commands().problem(outcome);
-                    }
-                  });
-            }),
+            (services, caller) ->
+                services.reply(
+                    answer -> services.commands().submit(caller.withWriteId(id), first, answer))),
         _ -> change(changes.subList(1, changes.size()), done),
         _ -> {});
   }
 
   private void tryAllNodes(int rounds) {
-    if (rounds == 0 || clients.stopped()) {
+    if (rounds == 0 || clients.world().isSettling()) {
       return;
     }
     // As the manual says, a node that has never known a user does not wait for its log.

@@ -44,7 +44,7 @@ final class SimulatedWatch {
   }
 
   private void pauseIfDue() {
-    if (feed.connections() >= connectionsLeft && !clients.stopped()) {
+    if (feed.connections() >= connectionsLeft && !clients.world().isSettling()) {
       feed.close();
       isPaused = true;
     }
@@ -52,7 +52,7 @@ final class SimulatedWatch {
 
   private void restart() {
     connectionsLeft -= Math.max(1, feed.connections());
-    isPaused = connectionsLeft <= 0 && !clients.stopped();
+    isPaused = connectionsLeft <= 0 && !clients.world().isSettling();
     if (!isPaused && !closed) {
       feed = feed(clients.history().mayBeCompacted(feed.next()) ? 0 : feed.next());
       feed.connect();

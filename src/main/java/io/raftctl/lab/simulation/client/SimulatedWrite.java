@@ -1,9 +1,11 @@
 package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.ClientHistory;
-import io.raftctl.statemachine.session.SessionCommand;
+import io.raftctl.node.Answer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 
 /// A write with all its attempts.
 final class SimulatedWrite {
@@ -40,7 +42,8 @@ final class SimulatedWrite {
     return command.startsWith("incr");
   }
 
-  SessionCommand.Once submission() {
-    return new SessionCommand.Once(session.header(id), command.getBytes(StandardCharsets.UTF_8));
+  /// Makes one attempt.
+  void sendTo(SimulatedNode node, Consumer<Answer> done) {
+    node.submit(session.header(id), command.getBytes(StandardCharsets.UTF_8), done);
   }
 }

@@ -16,8 +16,6 @@ import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.script.StoreRequest;
 import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.World;
-import io.raftctl.node.Answer;
-import io.raftctl.raft.NodeId;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.watch.KeyEventReader;
@@ -36,9 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -63,7 +59,6 @@ public final class StoreClients {
   private static final Duration EVENTS_TIME = Duration.ofSeconds(1);
 
   private final World world;
-  private final SimulatedClients clients;
   private final long seed;
   private final StoreHistory history;
   private final ShownStates shown = new ShownStates("revision");
@@ -76,9 +71,9 @@ public final class StoreClients {
   private long values;
   private int users;
 
-  StoreClients(World world, SimulatedClients clients, long seed) {
+  StoreClients(World world, long seed) {
     this.world = world;
-    this.clients = clients;
+
     this.seed = seed;
     this.history = new StoreHistory(world.safety());
   }
@@ -130,11 +125,6 @@ public final class StoreClients {
     return world;
   }
 
-  /// Whether the clients have stopped sending new requests.
-  boolean stopped() {
-    return clients.stopped();
-  }
-
   /// The highest revision in any answer so far.
   long answered() {
     return answered;
@@ -147,8 +137,8 @@ public final class StoreClients {
   /// The history with all entries that any node has applied.
   StoreHistory history() {
     long applied = 0;
-    for (NodeId id : world.nodes()) {
-      applied = Math.max(applied, world.node(id).appliedIndex());
+    for (SimulatedNode node : world.machines()) {
+      applied = Math.max(applied, node.appliedIndex());
     }
     history.advance(applied);
     return history;
@@ -194,17 +184,9 @@ public final class StoreClients {
       ClientProcess process, Supplier<RequestHeader> header, byte[] command) {
     return process.request(
         Entrance.RAFTCTL,
-        (services, caller) -> {
-          CompletableFuture<Answer> answer = new CompletableFuture<>();
-          services.commands().submit(caller, header.get(), command, answer::complete);
-          return answer.thenApply(
-              outcome -> {
-                if (outcome instanceof Answer.Done done) {
-                  return done.reply();
-                }
-                throw services.commands().problem(outcome);
-              });
-        });
+        (services, caller) ->
+            services.reply(
+                done -> services.commands().submit(caller, header.get(), command, done)));
   }
 
   /// Checks the reply to a write. `done` is not called if the store has refused the write.
@@ -274,8 +256,8 @@ public final class StoreClients {
     for (long revision : new long[] {0, oldest, requests.revision(newest)}) {
       read(process, range.at(revision), false).to(chosen, process.timeout, _ -> {}, _ -> {});
     }
-    for (NodeId node : world.nodes()) {
-      read(process, range, true).to(world.node(node), process.timeout, _ -> {}, _ -> {});
+    for (SimulatedNode node : world.machines()) {
+      read(process, range, true).to(node, process.timeout, _ -> {}, _ -> {});
     }
   }
 
@@ -369,20 +351,17 @@ public final class StoreClients {
 
   /// Checks a cluster that agrees under a leader: watches report everything, the budgets return to
   /// zero, and leases end.
-  ///
-  /// @param pass lets time pass
-  public void checkAtEnd(LongConsumer pass) {
+  public void checkAtEnd() {
     if (!world.isStoreUsed()) {
       return;
     }
     long newest = history().revision();
     watches.forEach(SimulatedWatch::resume);
-    awaitNone(() -> closeComplete(newest), END_MICROS, pass, "watch: events are missing for %s");
-    awaitNone(this::budgetsInUse, END_MICROS, pass, "budget: all clients are gone, but %s remain");
+    awaitNone(() -> closeComplete(newest), END_MICROS, "watch: events are missing for %s");
+    awaitNone(this::budgetsInUse, END_MICROS, "budget: all clients are gone, but %s remain");
     awaitNone(
         () -> history().leases(),
         SimulatedLease.SILENT_MICROS_MAX,
-        pass,
         "lease: %s still exist under a leader, though no client renews them");
   }
 
@@ -397,8 +376,8 @@ public final class StoreClients {
 
   private List<String> budgetsInUse() {
     List<String> inUse = new ArrayList<>();
-    for (NodeId id : world.nodes()) {
-      NodeRun run = world.node(id).run();
+    for (SimulatedNode node : world.machines()) {
+      NodeRun run = node.run();
       if (run != null) {
         inUse.addAll(run.services.budgetUse.inUse());
       }
@@ -406,11 +385,11 @@ public final class StoreClients {
     return inUse;
   }
 
-  private void awaitNone(Supplier<List<?>> left, long micros, LongConsumer pass, String violation) {
+  private void awaitNone(Supplier<List<?>> left, long micros, String violation) {
     long deadline = world.nowMicros() + micros;
     while (!left.get().isEmpty()) {
       Violation.unless(world.nowMicros() < deadline, violation, left.get());
-      pass.accept(100_000);
+      world.pass(100_000);
     }
   }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +22,10 @@ public final class EntryRot {
   /// @return the entry, or null
   public static @Nullable EntryId inject(
       SimulatedDisk disk, RandomGenerator random, Predicate<EntryId> mayRot) {
-    List<Found> candidates = new ArrayList<>();
-    walk(
-        disk,
-        found -> {
-          boolean whole = !found.replaced() && found.data() != null && found.data().length > 0;
-          if (whole && mayRot.test(found.id())) {
-            candidates.add(found);
-          }
-        });
+    List<Found> candidates =
+        entries(disk).stream()
+            .filter(it -> it.data() != null && it.data().length > 0 && mayRot.test(it.id()))
+            .toList();
     if (candidates.isEmpty()) {
       return null;
     }
@@ -40,19 +34,23 @@ public final class EntryRot {
     return found.id();
   }
 
-  /// Reads a log record by record; does nothing if there is no log yet.
-  public static void walk(SimulatedDisk disk, Consumer<Found> each) {
+  /// The entries of a log, without the replaced ones; empty if there is no log yet.
+  public static List<Found> entries(SimulatedDisk disk) {
+    List<Found> entries = new ArrayList<>();
     // Reads are not counted as operations of the disk.
     try (Inspection log = Inspection.open(disk, DataDirectory.identity(disk))) {
       Inspection.Walk walk = log.walk(1);
       for (Found found = walk.next(); found != null; found = walk.next()) {
-        each.accept(found);
+        if (!found.replaced()) {
+          entries.add(found);
+        }
       }
     } catch (StorageException e) {
       // The power failed before the log was created.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    return entries;
   }
 
   private static void flip(SimulatedDisk disk, Found found, RandomGenerator random) {

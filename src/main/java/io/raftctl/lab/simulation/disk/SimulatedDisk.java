@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -121,11 +123,13 @@ public final class SimulatedDisk implements Disk {
   /// Copies the disk, to try another fault on it. Open files stay with this one.
   public SimulatedDisk copy(RandomGenerator otherRandom) {
     SimulatedDisk copy = new SimulatedDisk(name, otherRandom);
-    Copies copies = new Copies();
-    files.forEach((file, content) -> copy.files.put(file, copies.of(content)));
-    filesSynced.forEach((file, content) -> copy.filesSynced.put(file, copies.of(content)));
+    // Each content is copied once, even if it has several names.
+    Map<Content, Content> copies = new LinkedHashMap<>();
+    UnaryOperator<Content> copyOf = content -> copies.computeIfAbsent(content, Content::copy);
+    files.forEach((file, content) -> copy.files.put(file, copyOf.apply(content)));
+    filesSynced.forEach((file, content) -> copy.filesSynced.put(file, copyOf.apply(content)));
     for (Change change : changes) {
-      Content content = change.content == null ? null : copies.of(change.content);
+      Content content = change.content == null ? null : copyOf.apply(change.content);
       copy.changes.add(new Change(change.removed, change.set, content));
     }
     copy.bytesMax = bytesMax;
@@ -402,22 +406,6 @@ public final class SimulatedDisk implements Disk {
       case 1 -> 1;
       default -> random.nextDouble();
     };
-  }
-
-  /// Copies each content once, even if it has several names.
-  private static final class Copies {
-    private final List<Content> originals = new ArrayList<>();
-    private final List<Content> copies = new ArrayList<>();
-
-    Content of(Content original) {
-      int known = originals.indexOf(original);
-      if (known >= 0) {
-        return copies.get(known);
-      }
-      originals.add(original);
-      copies.add(original.copy());
-      return copies.getLast();
-    }
   }
 
   private final class OpenFile implements File {

@@ -33,14 +33,6 @@ public final class Safety {
   /// @param state the state of the machine afterwards
   public record Applied(String command, Reply reply, String state) {}
 
-  private record Vote(NodeId voter, long term) implements Comparable<Vote> {
-    @Override
-    public int compareTo(Vote other) {
-      int byVoter = voter.compareTo(other.voter);
-      return byVoter != 0 ? byVoter : Long.compare(term, other.term);
-    }
-  }
-
   private final SortedMap<NodeId, DurableModel> disks = new TreeMap<>();
   private final SortedMap<EntryId, EntryInLog> written = new TreeMap<>();
 
@@ -68,7 +60,8 @@ public final class Safety {
   /// The last entry of each leader when its turn began.
   private final SortedMap<NodeId, EntryId> lastOfLeaders = new TreeMap<>();
 
-  private final SortedMap<Vote, NodeId> votes = new TreeMap<>();
+  /// The votes of each node, by term.
+  private final SortedMap<NodeId, SortedMap<Long, NodeId>> votes = new TreeMap<>();
 
   /// The committed log, as the first node to commit each entry saw it.
   private final List<Entry> committed = new ArrayList<>();
@@ -132,12 +125,7 @@ public final class Safety {
     lostDisks.put(node, disk(node));
     forgetful.remove(node);
     disks.put(node, new DurableModel());
-    votes.keySet().removeIf(vote -> vote.voter.equals(node));
-  }
-
-  /// Nodes whose removal is committed.
-  public SortedSet<NodeId> removed() {
-    return members().removed();
+    votes.remove(node);
   }
 
   /// The index at which the request ran, or null.
@@ -295,7 +283,10 @@ public final class Safety {
       }
     }
     if (isStrict && message instanceof Message.VoteReply reply && reply.granted()) {
-      NodeId other = votes.putIfAbsent(new Vote(reply.from(), reply.term()), reply.to());
+      NodeId other =
+          votes
+              .computeIfAbsent(reply.from(), _ -> new TreeMap<>())
+              .putIfAbsent(reply.term(), reply.to());
       Violation.unless(
           other == null || other.equals(reply.to()),
           "one vote: %s voted for %s and %s in term %d",

@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.node;
 
+import io.raftctl.lab.simulation.disk.EntryRot;
 import io.raftctl.lab.simulation.invariants.DurableModel;
 import io.raftctl.lab.simulation.invariants.Safety;
 import io.raftctl.lab.simulation.world.EntryLabel;
@@ -8,8 +9,8 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.storage.log.Inspection;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a simulated node as a student sees it. A node that is down shows its disk.
@@ -19,11 +20,8 @@ public final class NodePicture {
   private final Safety safety;
   private final DurableModel disk;
 
-  private final Supplier<List<EntryId>> stored;
+  public NodePicture(SimulatedNode node) {
 
-  /// @param stored reads the entries on the disk of a node that is down, synced or not
-  public NodePicture(SimulatedNode node, Supplier<List<EntryId>> stored) {
-    this.stored = stored;
     this.node = node;
     this.raft = node.raft();
     this.safety = node.world().safety();
@@ -32,6 +30,11 @@ public final class NodePicture {
 
   public NodeId id() {
     return node.id();
+  }
+
+  /// The entries on the disk, synced or not.
+  public List<Inspection.Found> stored() {
+    return EntryRot.entries(node.storage());
   }
 
   public String role() {
@@ -64,8 +67,11 @@ public final class NodePicture {
   }
 
   public long lastIndex() {
-    List<EntryId> ids = raft == null ? stored.get() : List.of(raft.last());
-    return ids.isEmpty() ? disk.lastIndex() : ids.getLast().index();
+    if (raft != null) {
+      return raft.last().index();
+    }
+    List<Inspection.Found> stored = stored();
+    return stored.isEmpty() ? disk.lastIndex() : stored.getLast().id().index();
   }
 
   /// An entry with its term, as in `(t2 x=a)`; in square brackets if the node knows that it is
@@ -74,11 +80,11 @@ public final class NodePicture {
     if (index > lastIndex()) {
       return "";
     }
-    long first = raft == null ? lastIndex() + 1 - stored.get().size() : raft.firstIndex();
+    long first = raft == null ? lastIndex() + 1 - stored().size() : raft.firstIndex();
     if (index < first) {
       return "[snapshot]";
     }
-    EntryId id = raft == null ? stored.get().get((int) (index - first)) : raft.idAt(index);
+    EntryId id = raft == null ? stored().get((int) (index - first)).id() : raft.idAt(index);
     String text = "t" + id.term() + " " + EntryLabel.of(safety.written(id));
     return raft != null && index <= raft.commitIndex() ? "[" + text + "]" : "(" + text + ")";
   }

@@ -9,7 +9,6 @@ import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.NodeInvariants;
 import io.raftctl.lab.simulation.invariants.ObservedStore;
 import io.raftctl.lab.simulation.invariants.TurnWork;
-import io.raftctl.lab.simulation.observers.LogProgress;
 import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
@@ -38,8 +37,6 @@ import io.raftctl.raft.Rules;
 import io.raftctl.raft.Snapshot;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
-import io.raftctl.statemachine.Reply;
-import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.statemachine.session.SessionMachine;
 import io.raftctl.statemachine.session.SessionTable;
 import io.raftctl.storage.LogStore;
@@ -75,8 +72,8 @@ public final class NodeRun implements AutoCloseable {
 
   private final PendingRequests pending;
   public final List<Input> inbox = new ArrayList<>();
-  final ObservedStore store;
-  final NodeStorage storage;
+  private final ObservedStore store;
+  private final NodeStorage storage;
   final NodeLoop loop;
 
   final ObservedNode served;
@@ -108,17 +105,16 @@ public final class NodeRun implements AutoCloseable {
   /// Grows when a pause delays an action, and when the node loads a snapshot.
   public long disturbances;
 
-  boolean turnPlanned;
-  boolean stepPlanned;
-  BooleanSupplier step = () -> false;
-  long syncWanted;
-  long syncDone;
-  boolean syncing;
+  private boolean turnPlanned;
+  private boolean stepPlanned;
+  private BooleanSupplier step = () -> false;
+  private long syncWanted;
+  private boolean syncing;
 
   /// The node's background tasks, in two queues. Those of a queue run one after another.
-  final Deque<Runnable> saving = new ArrayDeque<>();
+  private final Deque<Runnable> saving = new ArrayDeque<>();
 
-  final Deque<Runnable> moving = new ArrayDeque<>();
+  private final Deque<Runnable> moving = new ArrayDeque<>();
 
   /// The actions that wait for the end of a pause, in their order.
   private final Deque<Runnable> delayed = new ArrayDeque<>();
@@ -142,7 +138,7 @@ public final class NodeRun implements AutoCloseable {
     work = new TurnWork(id, config.limits().messageBytesMax());
     ObservedMachine observed = new ObservedMachine(node, work);
     SessionMachine machine = new SessionMachine(observed, sessions);
-    machine.replyRule((at, run) -> passed(observed, at, run.get()));
+    machine.replyRule((at, run) -> observed.passed(at, run.get()));
     NodeStorage.Recovered applied = storage.recover(machine);
     world.safety().recovered(id, applied.last(), saved);
     HardState hardState = world.injectedBug().recovered(store.hardState());
@@ -253,11 +249,6 @@ public final class NodeRun implements AutoCloseable {
     arrive(new Input.Received(packet.message(), packet.incarnation(), packet.formats()));
   }
 
-  private static Reply passed(ObservedMachine observed, LogPosition at, Reply reply) {
-    observed.passed(at.index());
-    return reply;
-  }
-
   private Applier asyncApplier(
       SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
     long ticksMax = 10L * world.config().core().electionTicks();
@@ -272,7 +263,7 @@ public final class NodeRun implements AutoCloseable {
             this::planTurn,
             this::arrive,
             replies);
-    machine.replyRule((at, run) -> passed(observed, at, replies.reply(at, run)));
+    machine.replyRule((at, run) -> observed.passed(at, replies.reply(at, run)));
     step = applier::step;
     return applier;
   }
@@ -368,7 +359,7 @@ public final class NodeRun implements AutoCloseable {
     turnCoverage.ends(raft);
     world.turned(raft);
     if (raft.commitIndex() > commit) {
-      world.show(id.value(), new LogProgress(raft.last(), raft.commitIndex()));
+      world.trace().show(id.value(), this::progress);
     }
     invariants.check();
     if (!storage.held().equals(held)) {
@@ -391,6 +382,11 @@ public final class NodeRun implements AutoCloseable {
       planTurn();
     }
     planWaking();
+  }
+
+  private String progress() {
+    Raft raft = loop.raft();
+    return "has committed up to " + raft.commitIndex() + ", and holds entries up to " + raft.last();
   }
 
   /// Plans the wake-up for the tick on which something falls due. Called again when this time
@@ -429,17 +425,17 @@ public final class NodeRun implements AutoCloseable {
     syncWanted = turn;
     if (!syncing) {
       syncing = true;
-      long synced = syncWanted;
-      planOnDisk(50 + random.nextLong(world.syncMicrosMax()), () -> endSync(synced));
+
+      planOnDisk(50 + random.nextLong(world.syncMicrosMax()), () -> endSync(turn));
     }
   }
 
   private void endSync(long turn) {
     store.sync();
     syncing = false;
-    syncDone = turn;
+
     arrive(new Input.Synced(turn));
-    if (syncWanted > syncDone) {
+    if (syncWanted > turn) {
       sync(syncWanted);
     }
   }

@@ -7,6 +7,7 @@ import io.raftctl.lab.simulation.world.World;
 import io.raftctl.statemachine.MachineLostException;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.session.LogPosition;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
 import java.io.IOException;
@@ -77,12 +78,15 @@ final class ObservedMachine implements StoreMachine {
     return reply;
   }
 
-  /// Records that the reply at this index counts, if the machine ran the command at all.
-  void passed(long index) {
-    if (index == ran && observed != null) {
-      world.safety().applied(node.id(), index, observed);
+  /// Records that the reply at this position counts, if the machine ran the command at all.
+  ///
+  /// @return the same reply
+  Reply passed(LogPosition at, Reply reply) {
+    if (at.index() == ran && observed != null) {
+      world.safety().applied(node.id(), ran, observed);
     }
     observed = null;
+    return reply;
   }
 
   /// The whole state in text form, because a reply such as OK hides most of it.

@@ -93,7 +93,7 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
         () -> answer.completeExceptionally(new RequestException(Refusal.CONNECTION_LOST));
     Runnable lost = () -> run.plan(0, broken);
     Consumer<Runnable> back =
-        reply -> world.carry(to.leader(), node.id(), () -> run.plan(0, reply), lost);
+        reply -> world.network().carry(to.leader(), node.id(), () -> run.plan(0, reply), lost);
     Caller caller = to.caller();
     CertifiedName certificate = CertifiedName.ofNode(node.id().value(), List.of());
     Credentials client =
@@ -107,7 +107,7 @@ final class SimulatedLeaderLink implements LeaderLink, Peers {
                     request.apply(services, services.admit(client, choices).passingOn("")),
                 result -> back.accept(() -> answer.complete(result)),
                 problem -> back.accept(() -> answer.completeExceptionally(problem)));
-    world.carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);
+    world.network().carry(node.id(), to.leader(), () -> leader.plan(0, serve), lost);
     run.services.after(caller.timeout(), broken);
     return answer;
   }

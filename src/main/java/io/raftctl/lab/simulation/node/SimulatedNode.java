@@ -28,7 +28,6 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.session.RequestHeader;
-import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
@@ -458,7 +457,8 @@ public final class SimulatedNode {
     }
     losesMachine = false;
     clock.resume();
-    pauseUntil(0);
+    pausedUntilMicros = 0;
+    pauseChanged(0);
   }
 
   MachineClock clock() {
@@ -466,6 +466,7 @@ public final class SimulatedNode {
   }
 
   public void clockJumps(long micros) {
+    world.note(id, "the clock of " + id + " jumps ahead by " + micros / 1000 + " ms");
     clock.jump(micros);
     if (run != null) {
       run.planWaking();
@@ -482,7 +483,7 @@ public final class SimulatedNode {
   /// Pauses the process up to this time; a time in the past resumes it.
   public void pauseUntil(long micros) {
     pausedUntilMicros = micros;
-    pauseChanged();
+    pauseChanged(pausedUntilMicros());
   }
 
   /// Whether the process is paused. This does not include a suspension of the machine.
@@ -495,23 +496,20 @@ public final class SimulatedNode {
     world.coverage().reach(Mark.MACHINE_SUSPENDED);
     world.note(id, id + " is suspended for " + micros / 1000 + " ms");
     clock.suspend(micros);
-    pauseChanged();
+    pauseChanged(pausedUntilMicros());
   }
 
-  private void pauseChanged() {
+  private void pauseChanged(long untilMicros) {
     if (run != null) {
       run.pauseChanged();
     }
+    world.events().pauses(world.nowMicros(), id, untilMicros);
   }
 
   public void receive(Packet packet) {
     if (run != null) {
       run.arrive(packet);
     }
-  }
-
-  public void submit(SessionCommand.Once once, Consumer<Answer> done) {
-    submit(once.header(), once.command(), done);
   }
 
   /// @param header null for a command that is not repeated

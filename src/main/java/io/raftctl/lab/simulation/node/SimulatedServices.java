@@ -6,6 +6,7 @@ import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.BudgetUse;
 import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
@@ -30,6 +31,7 @@ import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.Retention;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.service.store.StoreUpkeep;
+import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.request.RequestRules;
@@ -128,6 +130,19 @@ public final class SimulatedServices implements Background {
 
   public CommandService commands() {
     return commands;
+  }
+
+  /// The reply to the command that `submit` sends. Any other answer fails the future.
+  public CompletableFuture<Reply> reply(Consumer<Consumer<Answer>> submit) {
+    CompletableFuture<Answer> answer = new CompletableFuture<>();
+    submit.accept(answer::complete);
+    return answer.thenApply(
+        outcome -> {
+          if (outcome instanceof Answer.Done done) {
+            return done.reply();
+          }
+          throw commands.problem(outcome);
+        });
   }
 
   /// Changes the users, through the leader.

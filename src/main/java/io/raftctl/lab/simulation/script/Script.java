@@ -114,19 +114,19 @@ public record Script(
     private long event = -1;
     private long micros;
 
+    /// Sets the moment of the next action.
+    ///
     /// @param event the current event; actions during the same event are at the same moment
-    public void add(long event, long nowMicros, Action action) {
+    public void moveTo(long event, long nowMicros) {
       if (this.event != event) {
         close();
         this.event = event;
         micros = nowMicros;
       }
-      actions.add(action);
     }
 
-    /// Removes the last action, which was impossible.
-    public void takeBack() {
-      actions.removeLast();
+    public void add(Action action) {
+      actions.add(action);
     }
 
     private void close() {

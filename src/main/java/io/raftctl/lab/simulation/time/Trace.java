@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,7 @@ public final class Trace {
 
   /// Adds an event of the world.
   public void add(String what) {
-    show("-", what);
+    show("-", () -> what);
     hash(what);
   }
 
@@ -78,13 +79,13 @@ public final class Trace {
     keep(node, what);
   }
 
-  /// Passes an event only to the reader.
+  /// Passes an event only to the reader. The hash does not include it.
   ///
   /// @param who a node, a client, or `-`
-  /// @param what its `toString()` is the text
-  public void show(String who, Object what) {
+  /// @param what called only if there is a reader
+  public void show(String who, Supplier<?> what) {
     if (reader != null) {
-      reader.accept(line(schedule.nowMicros(), "%-9s %s".formatted(who, what)));
+      reader.accept(line(schedule.nowMicros(), "%-9s %s".formatted(who, what.get())));
     }
   }
 
@@ -93,7 +94,7 @@ public final class Trace {
   ///
   /// @param what its `toString()` is the text; it must be immutable
   public void keep(String node, Object what) {
-    show(node, what);
+    show(node, () -> what);
     Deque<TracedEvent> events = lastOf.computeIfAbsent(node, _ -> new ArrayDeque<>());
     if (events.size() >= EVENTS_KEPT) {
       events.removeFirst();

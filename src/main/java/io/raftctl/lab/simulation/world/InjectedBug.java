@@ -49,16 +49,12 @@ public interface InjectedBug {
     return stored;
   }
 
-  /// Whether a message leaves its node.
-  default boolean sends(Message message) {
-    return true;
-  }
-
   default LogStore store(LogStore store) {
     return store;
   }
 
-  default Message sent(Message message) {
+  /// A message as it leaves its node; null if it is not sent.
+  default @Nullable Message sent(Message message) {
     return message;
   }
 

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Takes one [Rule] away from all nodes of one world.
 ///
@@ -61,7 +62,7 @@ final class MissingRule implements InjectedBug {
   }
 
   @Override
-  public boolean sends(Message message) {
+  public @Nullable Message sent(Message message) {
     switch (message) {
       case Message.RequestVote request -> {
         candidates.put(request.from(), request.last());
@@ -70,11 +71,11 @@ final class MissingRule implements InjectedBug {
       case Message.VoteReply reply when reply.granted() -> votes(reply);
       case Message.InstallSnapshot _ when rule == Rule.INSTALL_SNAPSHOT -> {
         harms.withholdsSnapshot(message.from(), message.to());
-        return false;
+        return null;
       }
       default -> {}
     }
-    return true;
+    return message;
   }
 
   private void votes(Message.VoteReply reply) {

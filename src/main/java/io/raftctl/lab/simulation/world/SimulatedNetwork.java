@@ -110,14 +110,9 @@ public final class SimulatedNetwork {
   /// The single directions that are cut, each as `FROM>TO`.
   public SortedSet<String> cutLinks() {
     TreeSet<String> cut = new TreeSet<>();
-    links.forEach(
-        (from, ends) ->
-            ends.forEach(
-                (to, link) -> {
-                  if (link.cut) {
-                    cut.add(from + ">" + to);
-                  }
-                }));
+    for (NodeId from : links.keySet()) {
+      cutFrom(from).forEach(to -> cut.add(from + ">" + to));
+    }
     return cut;
   }
 

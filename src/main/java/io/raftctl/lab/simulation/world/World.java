@@ -40,6 +40,8 @@ public final class World {
   /// [io.raftctl.lab.simulation.client.SimulatedClients] numbers its sessions below this one.
   private static final long FIRST_SESSION = 1L << 32;
 
+  private static final long CALM_SYNC_MICROS = 2_000;
+
   private final WorldConfig config;
   private final RunObservers observers;
   private final InjectedBug injectedBug;
@@ -54,6 +56,7 @@ public final class World {
   private final SimulatedNetwork network;
   private long syncMicrosMax;
   private long nextSession = FIRST_SESSION;
+  private boolean isSettling;
   private boolean isStoreUsed;
   private boolean keepsHistory;
 
@@ -115,9 +118,10 @@ public final class World {
     return schedule.done();
   }
 
-  /// Runs all events up to this time. The events themselves check the invariants.
-  public void runUntil(long micros) {
-    while (schedule.runNext(micros)) {
+  /// Runs all events within this time. The events themselves check the invariants.
+  public void pass(long micros) {
+    long end = nowMicros() + micros;
+    while (schedule.runNext(end)) {
       // Each call runs one event.
     }
   }
@@ -127,14 +131,26 @@ public final class World {
     return schedule.runNext(untilMicros);
   }
 
-  /// Plans an action from outside the world.
+  /// Plans an action from outside the world. It is dropped if the world is settling by then.
   public void fromOutside(long delayMicros, Runnable action) {
-    schedule.fromOutside(delayMicros, action);
+    schedule.fromOutside(
+        delayMicros,
+        () -> {
+          if (!isSettling) {
+            action.run();
+          }
+        });
   }
 
-  /// Limits the duration of syncs from now on.
-  public void limitSyncs(long micros) {
-    syncMicrosMax = micros;
+  /// Begins the final phase of a run, in which syncs are fast.
+  public void beginSettling() {
+    isSettling = true;
+    syncMicrosMax = CALM_SYNC_MICROS;
+  }
+
+  /// Whether the final phase has begun: no faults are injected, and clients begin no new requests.
+  public boolean isSettling() {
+    return isSettling;
   }
 
   /// Whether a node that should join can never catch up.
@@ -157,7 +173,7 @@ public final class World {
   }
 
   private void lost(Message message) {
-    trace.show(message.from().value(), new MessageText(Way.LOSES, message));
+    trace.show(message.from().value(), () -> new MessageText(Way.LOSES, message));
     observers.events().loses(nowMicros(), message);
   }
 
@@ -168,7 +184,7 @@ public final class World {
     if (node != null && node.address().equals(there)) {
       node.learnAddress(from.id(), at);
       if (config.links().areLong()) {
-        carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
+        network.carry(to, from.id(), () -> measured(from, to, nowMicros() - sent), () -> {});
       }
     }
   }
@@ -258,7 +274,7 @@ public final class World {
   /// Sends a message over the network.
   public void send(Packet packet) {
     Message message = injectedBug.sent(packet.message());
-    if (!injectedBug.sends(message)) {
+    if (message == null) {
       return;
     }
     safety.sent(message);
@@ -303,7 +319,7 @@ public final class World {
   public void introduce(SimulatedNode from, NodeId to, Address there) {
     Address at = from.address();
     long sent = nowMicros();
-    carry(from.id(), to, () -> introduce(from, at, to, there, sent), () -> {});
+    network.carry(from.id(), to, () -> introduce(from, at, to, there, sent), () -> {});
   }
 
   /// Whether a node may lose all snapshots that reach the beginning of its log, because other nodes
@@ -366,11 +382,6 @@ public final class World {
     isStoreUsed = true;
   }
 
-  /// Sends something other than a message of Raft; see [SimulatedNetwork#carry].
-  public void carry(NodeId from, NodeId to, Runnable arrival, Runnable loss) {
-    network.carry(from, to, arrival, loss);
-  }
-
   /// Whether the links between two nodes are uncut in both directions.
   public boolean areLinked(NodeId one, NodeId other) {
     return !network.isCut(one, other) && !network.isCut(other, one);
@@ -379,14 +390,6 @@ public final class World {
   /// The longest duration of a sync at the moment.
   public long syncMicrosMax() {
     return syncMicrosMax;
-  }
-
-  /// Shows an event to the reader of the trace. The hash of the trace does not include it.
-  ///
-  /// @param who a node, a client, or `-`
-  /// @param what its `toString()` is the text
-  public void show(String who, Object what) {
-    trace.show(who, what);
   }
 
   /// Adds a line to the trace.
