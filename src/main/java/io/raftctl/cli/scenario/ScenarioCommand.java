@@ -21,13 +21,11 @@ import io.raftctl.lab.learn.LessonReader;
 import io.raftctl.lab.scenario.BuiltInScenarios;
 import io.raftctl.lab.scenario.BuiltInScenarios.Story;
 import io.raftctl.lab.simulation.fault.Rule;
-import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -209,17 +207,18 @@ public final class ScenarioCommand extends Subcommand {
   private ExitCode playSimulated(Lesson lesson, @Nullable PageFile recorded, Report report)
       throws IOException {
     Path directory = report.console().directory();
+    Path traced = trace.getValue() instanceof String file ? directory.resolve(file) : null;
+    StoryOptions files = new StoryOptions(traced, recorded);
     boolean isRead = report.console().isTerminal();
     if (without.getValue() != null || Options.isSet(story) || (isRead && !report.json())) {
-      Path traced = trace.getValue() instanceof String file ? directory.resolve(file) : null;
-      return new StoryOptions(traced, recorded)
-          .tell(report, lesson, without.getValue(), new JsonObject());
+      return files.tell(report, lesson, without.getValue(), new JsonObject());
     }
-    ExitCode code =
-        simulate(
-            new SimulatedScript(lesson.source(), lesson.script()),
-            report,
-            PageFile.events(recorded));
+    ExitCode code;
+    try (PrintStream lines = files.openTrace()) {
+      RunObservers observers =
+          RunObservers.of(lines == null ? null : lines::println, PageFile.events(recorded));
+      code = new SimulatedScript(lesson.source(), lesson.script()).run(report, observers);
+    }
     if (recorded != null && (code == ExitCode.DONE || recorded.hasEvents())) {
       String file = String.valueOf(Path.of(lesson.source()).getFileName());
       try {
@@ -230,18 +229,6 @@ public final class ScenarioCommand extends Subcommand {
       }
     }
     return code;
-  }
-
-  private ExitCode simulate(SimulatedScript script, Report report, RunEvents events)
-      throws IOException {
-    String traced = trace.getValue();
-    if (traced == null) {
-      return script.run(report, RunObservers.of(null, events));
-    }
-    Path file = report.console().directory().resolve(traced);
-    try (PrintStream lines = new PrintStream(Files.newOutputStream(file), false, UTF_8)) {
-      return script.run(report, RunObservers.of(lines::println, events));
-    }
   }
 
   /// The name of a script in messages.

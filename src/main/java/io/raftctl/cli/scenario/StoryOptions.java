@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -82,11 +83,14 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
   }
 
   private Story play(Lesson lesson, @Nullable Rule without) throws IOException {
-    if (trace == null) {
-      return Story.play(lesson, without, StoryText.FAILURES, page != null, null);
+    try (PrintStream lines = openTrace()) {
+      Consumer<String> reader = lines == null ? null : lines::println;
+      return Story.play(lesson, without, StoryText.FAILURES, page != null, reader);
     }
-    try (PrintStream lines = new PrintStream(Files.newOutputStream(trace), false, UTF_8)) {
-      return Story.play(lesson, without, StoryText.FAILURES, page != null, lines::println);
-    }
+  }
+
+  /// Null if there is no trace.
+  @Nullable PrintStream openTrace() throws IOException {
+    return trace == null ? null : new PrintStream(Files.newOutputStream(trace), false, UTF_8);
   }
 }

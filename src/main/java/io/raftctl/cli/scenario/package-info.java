@@ -1,7 +1,7 @@
 /// `scenario`: finds a script and runs it.
 ///
 /// [io.raftctl.cli.scenario.ScenarioCommand] runs a script on simulated nodes with the package
-/// `scenario`, or on processes with `local-cluster --script`.
+/// `lab.scenario`, or on processes with `local-cluster --script`.
 @NullMarked
 package io.raftctl.cli.scenario;
 

@@ -7,6 +7,7 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.learn.LessonReader;
 import io.raftctl.lab.simulation.RuleSearch;
+import io.raftctl.lab.simulation.Simulation.Shrunk;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.script.Action;
 import java.io.IOException;
@@ -36,8 +37,7 @@ final class RuleStory {
       if (report.console().isWatched() && tried == 1) {
         report.console().err().println("Trying further seeds; this can take half a minute.");
       }
-      RuleSearch.Found found =
-          search.run(seeds.first() + tried, Thread.currentThread()::isInterrupted);
+      Shrunk found = search.run(seeds.first() + tried, Thread.currentThread()::isInterrupted);
       if (found != null) {
         return tell(report, rule, found, options);
       }
@@ -49,24 +49,25 @@ final class RuleStory {
     return ExitCode.DONE;
   }
 
-  private static ExitCode tell(
-      Report report, Rule rule, RuleSearch.Found found, StoryOptions options) throws IOException {
+  private static ExitCode tell(Report report, Rule rule, Shrunk found, StoryOptions options)
+      throws IOException {
+    long seed = found.script().seed();
     Path directory = report.console().directory();
-    String file = ShrunkScenario.freeName(directory, rule.word() + "-seed-" + found.seed());
-    ShrunkScenario scenario = new ShrunkScenario(file, found.whole(), found.shrunk());
+    String file = ShrunkScenario.freeName(directory, rule.word() + "-seed-" + seed);
+    ShrunkScenario scenario = new ShrunkScenario(file, found);
     List<String> lines = new ArrayList<>();
-    lines.add("# Seed %d without %s: %s".formatted(found.seed(), rule.word(), rule.harm()));
+    lines.add("# Seed %d without %s: %s".formatted(seed, rule.word(), rule.harm()));
     lines.add("");
     lines.add("# The simulator has shrunk this run to the steps that matter, and saved it. Repeat");
     lines.add("# it with 'raftctl scenario run %s --without %s'.".formatted(file, rule.word()));
     lines.add("");
-    if (found.shrunk().script().count(Action.Ask.class::isInstance) > 0) {
+    if (found.script().count(Action.Ask.class::isInstance) > 0) {
       lines.add("# In 'client 1.5 put x', client 1 sends its request 5, which sets x to 1.5.");
     }
-    lines.addAll(found.shrunk().script().lines());
+    lines.addAll(found.script().lines());
     lines.add("show");
     ShrunkScenario.write(directory, file, lines);
-    JsonObject json = JsonData.of("seed", found.seed()).and("shrunk", scenario.json());
+    JsonObject json = JsonData.of("seed", seed).and("shrunk", scenario.json());
     return options.tell(report, LessonReader.read(file, String.join("\n", lines)), rule, json);
   }
 }

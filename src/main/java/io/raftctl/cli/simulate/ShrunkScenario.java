@@ -19,7 +19,7 @@ import java.util.List;
 /// A failed run after shrinking, as a scenario file for `scenario run`.
 ///
 /// @param file its name
-record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
+record ShrunkScenario(String file, Shrunk shrunk) {
   private static final int NAMES_MAX = 1_000;
 
   /// Writes the file under an unused name.
@@ -28,7 +28,7 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   static ShrunkScenario write(Path directory, SimulationFailure failure, Shrunk shrunk)
       throws IOException {
     String name = freeName(directory, "seed-" + failure.report().seed());
-    ShrunkScenario scenario = new ShrunkScenario(name, failure.script(), shrunk);
+    ShrunkScenario scenario = new ShrunkScenario(name, shrunk);
     write(directory, name, scenario.lines(failure));
     return scenario;
   }
@@ -65,7 +65,7 @@ record ShrunkScenario(String file, Script whole, Shrunk shrunk) {
   /// A summary in one line.
   String text() {
     return "Shrunk to %s, from %s, in %4$d runs; see %3$s"
-        .formatted(counts(shrunk.script()), counts(whole), file, shrunk.runs());
+        .formatted(counts(shrunk.script()), counts(shrunk.whole()), file, shrunk.runs());
   }
 
   private static String counts(Script script) {

@@ -141,22 +141,21 @@ public final class SimulateCommand extends Subcommand {
     Options.requireDifferentFiles(directory, trace, page);
     Options.requireDifferentFiles(directory, history, page);
     boolean alone = one != null && limit == null;
+    long count = Options.valueOr(seeds, without.getValue() == null ? SEEDS : RuleStory.SEEDS);
+    Seeds wanted = new Seeds(one == null ? 1 : one, alone ? 1 : count, limit);
     if (without.getValue() instanceof Rule rule) {
       if (nemesis.getValue() != null || history.getValue() != null) {
         return report.misused("--without takes neither --nemesis nor --history", "leave them out");
       }
-      long count = alone ? 1 : many != null ? many : RuleStory.SEEDS;
       StoryOptions story = new StoryOptions(file(report, trace), PageFile.of(directory, page));
-      Seeds searched = new Seeds(one == null ? 1 : one, count, limit);
-      return RuleStory.find(report, rule, choice().nodes(), searched, story);
+
+      return RuleStory.find(report, rule, choice().nodes(), wanted, story);
     }
     for (OptionSpec single : List.of(trace, page)) {
       if (single.getValue() != null && !alone) {
         return report.misused(single.longestName() + " needs a single seed", "use --seed alone");
       }
     }
-    long count = alone ? 1 : many != null ? many : SEEDS;
-    Seeds wanted = new Seeds(one == null ? 1 : one, count, limit);
     PageFile recorded = PageFile.of(directory, page);
     try (RunFiles records =
         new RunFiles(file(report, trace), file(report, history), recorded, alone)) {

@@ -7,7 +7,6 @@ import io.raftctl.lab.script.Expectation;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.ScriptRunner;
 import io.raftctl.lab.script.Transcript;
-import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import java.io.ByteArrayOutputStream;
@@ -49,9 +48,8 @@ final class Stage {
   private final Interpreter interpreter;
   private @Nullable Ran last;
 
-  Stage(Failures failures, RunObservers observers, @Nullable Rule without) {
-    InjectedBug bug = without == null ? InjectedBug.NONE : InjectedBug.without(without, _ -> {});
-    cluster = new ScenarioCluster(observers, bug);
+  Stage(Failures failures, RunObservers observers, InjectedBug injectedBug) {
+    cluster = new ScenarioCluster(observers, injectedBug);
     interpreter = new Interpreter(cluster, failure -> failures.report(failure, out), out);
   }
 

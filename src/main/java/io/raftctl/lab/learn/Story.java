@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// One finished run of a scenario, in steps for a reader.
 ///
-/// @param without the rule that the nodes lacked, or null
 /// @param sharedSteps the number of first steps that the run with the rule has too
 /// @param events the events for a page; empty unless they were asked for
 /// @param eventCounts for each step, the number of events up to its end. Times cannot tell that,
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// @param failure the failure that has ended the script early, or null
 public record Story(
     String title,
-    @Nullable Rule without,
     List<Step> steps,
     int sharedSteps,
     List<Event> events,
@@ -53,6 +51,7 @@ public record Story(
   /// With a rule missing, the story has no questions, and lines may fail: the expectations describe
   /// the run with the rule.
   ///
+  /// @param without the rule that the nodes lack, or null
   /// @param hasEvents whether to record the events
   /// @param trace gets a line for each event of the simulation; may be null
   public static Story play(

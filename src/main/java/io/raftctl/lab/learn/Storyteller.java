@@ -3,9 +3,11 @@ package io.raftctl.lab.learn;
 import io.raftctl.lab.learn.Lesson.Choice;
 import io.raftctl.lab.learn.Lesson.Question;
 import io.raftctl.lab.script.Interpreter;
+import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.RepetitionFilter;
 import java.io.LineNumberReader;
@@ -30,6 +32,7 @@ final class Storyteller {
   private final List<Integer> eventCounts = new ArrayList<>();
   private final StringBuilder paragraph = new StringBuilder();
   private Story.@Nullable Failure failure;
+  private @Nullable Harm harm;
 
   /// The number of the line of the last command in the story.
   private int commandLine;
@@ -46,7 +49,9 @@ final class Storyteller {
     this.lesson = lesson;
     this.without = without;
     RunEvents recorded = new RunEvents(hasEvents ? new RepetitionFilter(events::add) : null);
-    stage = new Stage(failures, RunObservers.of(trace, recorded), without);
+    InjectedBug bug =
+        without == null ? InjectedBug.NONE : InjectedBug.without(without, found -> harm = found);
+    stage = new Stage(failures, RunObservers.of(trace, recorded), bug);
     String script =
         without == null ? lesson.script() : lesson.script().replaceAll("(?m)^[ \t]*expect .*$", "");
     written = script.lines().toList();
@@ -58,8 +63,7 @@ final class Storyteller {
     endParagraph();
     failure = failure == null ? ended : failure;
     int shared = sharedSteps < 0 ? steps.size() : sharedSteps;
-    return new Story(
-        lesson.title(), without, steps, shared, events, eventCounts, stage.cluster.harm(), failure);
+    return new Story(lesson.title(), steps, shared, events, eventCounts, harm, failure);
   }
 
   private Interpreter.Result command(String line) {

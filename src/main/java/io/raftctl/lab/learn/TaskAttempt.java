@@ -5,6 +5,7 @@ import io.raftctl.lab.learn.Lesson.Goal;
 import io.raftctl.lab.learn.Lesson.Task;
 import io.raftctl.lab.script.ScriptRunner;
 import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import java.io.LineNumberReader;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class TaskAttempt {
   }
 
   private Stage prepared() {
-    Stage fresh = new Stage(failures, RunObservers.none(), null);
+    Stage fresh = new Stage(failures, RunObservers.none(), InjectedBug.NONE);
     LineNumberReader setup = new LineNumberReader(new StringReader(task.setup()));
     Story.Failure failure =
         fresh.runScript(setup, lesson.source(), line -> fresh.run(line).result(), _ -> {});

@@ -9,7 +9,6 @@ import io.raftctl.lab.script.Nearest;
 import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.LinkCut;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.node.NodePicture;
@@ -68,9 +67,7 @@ public final class ScenarioCluster implements Cluster {
   /// The nodes, for a command. Starts them if necessary, and passes the command's comment on.
   synchronized ScriptedWorld world() {
     if (world == null) {
-      world = new ScriptedWorld(setup.seed(), setup.world(), observers, injectedBug);
-      world.begin();
-      setup.close();
+      world = setup.begin(observers, injectedBug);
     }
     if (!comment.isEmpty()) {
       observers.events().says(world.nowMicros(), comment.toString());
@@ -91,11 +88,6 @@ public final class ScenarioCluster implements Cluster {
   /// Whether a node has taken a step that the missing rule forbids.
   public synchronized boolean hasDeviated() {
     return world != null && world.hasDeviated();
-  }
-
-  /// The first harm that the missing rule has done, or null.
-  public synchronized @Nullable Harm harm() {
-    return world == null ? null : world.harm();
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.raftctl.lab.scenario;
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
-import io.raftctl.lab.simulation.config.WorldConfig;
+import io.raftctl.lab.simulation.ScriptedWorld;
 import io.raftctl.lab.simulation.config.WorldText;
+import io.raftctl.lab.simulation.observers.RunObservers;
+import io.raftctl.lab.simulation.world.InjectedBug;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,19 +29,12 @@ final class ScenarioSetup {
         .toList();
   }
 
-  /// Refuses all further settings, because the nodes have started.
-  void close() {
+  /// Starts the nodes with the settings so far. Further settings are refused.
+  ScriptedWorld begin(RunObservers observers, InjectedBug injectedBug) {
+    ScriptedWorld world = new ScriptedWorld(seed, WorldText.world(values), observers, injectedBug);
+    world.begin();
     closed = true;
-  }
-
-  /// The seed of all random decisions.
-  long seed() {
-    return seed;
-  }
-
-  /// The settings so far.
-  WorldConfig world() {
-    return WorldText.world(values);
+    return world;
   }
 
   void set(Line line) {

@@ -2,13 +2,13 @@
 ///
 /// ```
 /// script.Interpreter -> ScenarioCluster -> simulation.ScriptedWorld
-///                       ScenarioSetup, ClientVerbs, FaultVerbs
+///                       ScenarioSetup, ClientVerbs, StudentVerbs, FaultVerbs
 /// ```
 ///
 /// Read `ScenarioCluster` first. It runs the verbs of [io.raftctl.lab.script] on simulated nodes,
 /// whose time passes only while a line waits. It adds the settings of `ScenarioSetup`, which
-/// precede all other lines, the requests of `ClientVerbs`, and the faults of `FaultVerbs`.
-/// `BuiltInScenarios` are the scripts that come with raftctl.
+/// precede all other lines, the requests of `ClientVerbs`, the single steps of `StudentVerbs`, and
+/// the faults of `FaultVerbs`. `BuiltInScenarios` are the scripts that come with raftctl.
 @NullMarked
 package io.raftctl.lab.scenario;
 

@@ -14,8 +14,10 @@ import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.members.Configuration;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the state that a cluster must reach after the last fault.
@@ -198,25 +200,18 @@ final class FinalAgreement {
 
   /// The members by the most up-to-date log of all running nodes.
   private Configuration latestMembers() {
-    Raft best = null;
-    for (SimulatedNode node : world.machines()) {
-      Raft raft = node.raft();
-      if (raft != null && (best == null || raft.last().compareTo(best.last()) > 0)) {
-        best = raft;
-      }
-    }
-    return best == null ? Configuration.of(world.voters()) : best.members();
+    return running()
+        .max(Comparator.comparing(Raft::last))
+        .map(Raft::members)
+        .orElse(Configuration.of(world.voters()));
   }
 
   /// The leader of the latest term that has one, or null.
   private @Nullable Raft leader() {
-    Raft leader = null;
-    for (SimulatedNode node : world.machines()) {
-      Raft raft = node.raft();
-      if (raft != null && raft.leads() && (leader == null || raft.term() > leader.term())) {
-        leader = raft;
-      }
-    }
-    return leader;
+    return running().filter(Raft::leads).max(Comparator.comparingLong(Raft::term)).orElse(null);
+  }
+
+  private Stream<Raft> running() {
+    return world.machines().stream().map(SimulatedNode::raft).filter(Objects::nonNull);
   }
 }

@@ -9,7 +9,6 @@ import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.Request;
-import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.raft.Input.Consistency;
@@ -28,11 +27,6 @@ import org.jspecify.annotations.Nullable;
 /// times, requests and faults are random.
 public final class RuleSearch {
   private static final String HARM = "harm";
-
-  /// A run with a harm.
-  ///
-  /// @param whole the run of the seed
-  public record Found(long seed, Script whole, Simulation.Shrunk shrunk) {}
 
   private final Rule rule;
   private final int nodes;
@@ -54,15 +48,14 @@ public final class RuleSearch {
   ///
   /// @param stopped whether to end the shrinking early
   /// @return null if the seed does no harm
-  public @Nullable Found run(long seed, BooleanSupplier stopped) {
+  public Simulation.@Nullable Shrunk run(long seed, BooleanSupplier stopped) {
     ScriptedWorld world = new ScriptedWorld(seed, world(seed), RunObservers.none(), bug);
     try {
-      draw(world);
+      Simulation.run(world, RunOptions.NONE, () -> draw(world));
       return null;
-    } catch (RuntimeException | AssertionError e) {
-      SimulationFailure failure = new SimulationFailure(world, RunOptions.NONE, e);
+    } catch (SimulationFailure failure) {
       return failure.invariant().equals(HARM)
-          ? new Found(seed, failure.script(), Simulation.shrink(failure, _ -> {}, stopped, bug))
+          ? Simulation.shrink(failure, _ -> {}, stopped, bug)
           : null;
     }
   }
@@ -92,7 +85,6 @@ public final class RuleSearch {
   }
 
   private void draw(ScriptedWorld world) {
-    world.begin();
     // An early harm has a short story. Figure 8 and a follower that is stuck need more time.
     boolean isSlow = rule == Rule.OWN_TERM_COMMIT || rule == Rule.INSTALL_SNAPSHOT;
     long busyMicros = isSlow ? 3_000_000 : rule == Rule.STORED_VOTE ? 700_000 : 1_500_000;

@@ -11,7 +11,6 @@ import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
-import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.node.NodePicture;
 import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.RunObservers;
@@ -74,12 +73,6 @@ public final class ScriptedWorld {
     workload = new SimulatedClients(cluster, seed);
     injector = new FaultInjector(cluster, workload);
     client = new ScriptedClient(this);
-  }
-
-  /// The first harm that the missing rule has done; null if there is none so far.
-  public @Nullable Harm harm() {
-    HarmWatch harms = cluster.injectedBug().harms();
-    return harms == null ? null : harms.harm();
   }
 
   /// Whether a node has taken a step that the missing rule forbids.
@@ -158,7 +151,6 @@ public final class ScriptedWorld {
     cluster.network().endFaults();
     for (SimulatedNode machine : cluster.machines()) {
       machine.endFaults();
-
       machine.start();
       begun.add(machine.id());
     }
@@ -168,7 +160,7 @@ public final class ScriptedWorld {
       if (leader().isPresent()) {
         workload.store().checkAtEnd();
       }
-      // The time limit of its reads assumes that they do not wait for those of other clients.
+      // This check comes last, because its reads must not wait behind those of other clients.
       if (cluster.config().links().areLong()) {
         agreement.requireStable();
       }
@@ -303,7 +295,6 @@ public final class ScriptedWorld {
       return false;
     }
     node.pauseUntil(UNTIL_RESUMED);
-
     return true;
   }
 
@@ -314,7 +305,6 @@ public final class ScriptedWorld {
       return false;
     }
     node.pauseUntil(0);
-
     return true;
   }
 

@@ -52,8 +52,10 @@ public final class Simulation {
     return run(seed, options, observers, InjectedBug.NONE);
   }
 
-  /// A shrunk run that still fails, and the number of runs needed to find it.
-  public record Shrunk(Script script, int runs) {}
+  /// A failed run, and a shorter one that still fails.
+  ///
+  /// @param runs the number of runs needed to find the shorter one
+  public record Shrunk(Script whole, Script script, int runs) {}
 
   /// Makes a failed run shorter, as long as it still breaks the same invariant.
   ///
@@ -72,7 +74,7 @@ public final class Simulation {
     Shrinker shrinker =
         new Shrinker(
             script -> broken(script, failure, injectedBug), progress, stopped, SHRINK_RUNS_MAX);
-    return new Shrunk(shrinker.shrink(failure.script()), shrinker.runs());
+    return new Shrunk(failure.script(), shrinker.shrink(failure.script()), shrinker.runs());
   }
 
   /// The script up to its failure if it breaks the same invariant; otherwise null.
@@ -110,12 +112,12 @@ public final class Simulation {
     return world.report();
   }
 
-  private static void run(ScriptedWorld world, RunOptions options, Runnable action) {
+  /// Starts the nodes, and runs the action.
+  static void run(ScriptedWorld world, RunOptions options, Runnable action) {
     try {
       world.begin();
       action.run();
       countAtEnd(world.cluster());
-
     } catch (RuntimeException | AssertionError e) {
       throw new SimulationFailure(world, options, e);
     }

@@ -92,7 +92,7 @@ final class ClientProcess {
 
   /// Whether messages get to a node and back.
   boolean reaches(SimulatedNode node) {
-    return neighbor == null || world.areLinked(neighbor, node.id());
+    return neighbor == null || world.network().areLinked(neighbor, node.id());
   }
 
   /// The status with which a node answers now; null if it does not answer.

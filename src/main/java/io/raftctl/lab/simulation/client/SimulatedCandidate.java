@@ -247,7 +247,8 @@ final class SimulatedCandidate {
   ///
   /// @param heldNanos the key has existed until this time at most
   private void checkHeld(LockClaim claim, long heldNanos) {
-    boolean isHeld = clients.history().leaseOf(claim.key()) == lease;
+    KeyValue pair = clients.history().model().get(claim.key());
+    boolean isHeld = pair != null && pair.lease() == lease;
     if (!isHeld) {
       world.coverage().reach(Mark.LOCK_TAKEN_AWAY);
       LockHistory.holdsWithoutKey(

@@ -247,7 +247,7 @@ final class SimulatedFeed {
     world.trace().show("-", () -> "watch from %s: %s".formatted(keys.start(), what));
   }
 
-  /// Gives the connections these places, and closes one that has none.
+  /// Sets the current and the old connection, and closes any other one.
   @SuppressWarnings("ReferenceEquality")
   private void keep(@Nullable WatchConnection asCurrent, @Nullable WatchConnection asOld) {
     steps++;

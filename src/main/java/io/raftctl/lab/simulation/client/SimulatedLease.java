@@ -77,7 +77,7 @@ final class SimulatedLease {
 
   private void checkHeld(long sent) {
     Violation.unless(
-        revoked || clients.history().hasLease(id),
+        revoked || clients.history().model().leases().contains(id),
         "lease: %d of %d s has ended, although it was renewed %d ms ago",
         id,
         ttlMicros / 1_000_000,

@@ -23,21 +23,12 @@ import java.util.Set;
 
 /// An operator who turns Auth on, gives a user a key, and takes the permission away again. From
 /// then on, no node may apply a write of this user or answer a read, however far it is behind.
-final class SimulatedUser {
+record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
   private static final Bytes KEY = Bytes.of("user");
   private static final int ROUNDS = 12;
   private static final Duration PAUSE = Duration.ofMillis(150);
-
-  private final StoreClients clients;
-  private final ClientProcess process;
-  private final String name;
-  private final KeyGrant grant = KeyGrant.of(KeyGrant.Kind.READ_WRITE, KEY.toArray(), new byte[0]);
-
-  SimulatedUser(StoreClients clients, ClientProcess process, String name) {
-    this.clients = clients;
-    this.process = process;
-    this.name = name;
-  }
+  private static final KeyGrant GRANT =
+      KeyGrant.of(KeyGrant.Kind.READ_WRITE, KEY.toArray(), new byte[0]);
 
   void begin() {
     change(
@@ -48,14 +39,14 @@ final class SimulatedUser {
             new UserChange(Kind.USER_ADD, name),
             new UserChange(Kind.ROLE_ADD, name),
             new UserChange(Kind.USER_GRANT_ROLE, name).withRole(name),
-            new UserChange(Kind.ROLE_GRANT_PERMISSION, name).withKeys(grant)),
+            new UserChange(Kind.ROLE_GRANT_PERMISSION, name).withKeys(GRANT)),
         () -> send(process.anyNode(), clients.leased(KEY, 0), this::revoke, this::revoke));
   }
 
   private void revoke() {
     UserChange revocation =
         process.random.nextBoolean()
-            ? new UserChange(Kind.ROLE_REVOKE_PERMISSION, name).withKeys(grant)
+            ? new UserChange(Kind.ROLE_REVOKE_PERMISSION, name).withKeys(GRANT)
             : new UserChange(Kind.USER_DELETE, name);
     // Like a client of etcd, it asks any node, once.
     process

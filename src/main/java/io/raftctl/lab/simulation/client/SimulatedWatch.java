@@ -20,7 +20,7 @@ final class SimulatedWatch {
 
   private SimulatedFeed feed;
 
-  /// The connections that are left, before those of `feed`.
+  /// The number of connections that `feed` may open before the client pauses.
   private int connectionsLeft = CONNECTIONS_MAX;
 
   private boolean isPaused;

@@ -31,6 +31,7 @@ import io.raftctl.store.request.Result;
 import io.raftctl.store.request.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,7 +74,6 @@ public final class StoreClients {
 
   StoreClients(World world, long seed) {
     this.world = world;
-
     this.seed = seed;
     this.history = new StoreHistory(world.safety());
   }
@@ -82,7 +82,7 @@ public final class StoreClients {
   ///
   /// @param name identifies the request
   void send(String name, StoreRequest kind) {
-    if (world.config().core().appliesAsync() || history().revision() == 0) {
+    if (world.config().core().appliesAsync() || history().model().revision() == 0) {
       return;
     }
     world.useStore();
@@ -250,8 +250,8 @@ public final class StoreClients {
   /// Reads the newest keys, the oldest ones and others at one node, and the local keys of each.
   private void read(ClientProcess process, RandomStoreRequests requests) {
     Request.Range range = Request.Range.of(requests.keys());
-    long newest = history.revision();
-    long oldest = Math.clamp(history.compacted(), 1, newest);
+    long newest = history.model().revision();
+    long oldest = Math.clamp(history.model().compacted(), 1, newest);
     SimulatedNode chosen = process.anyNode();
     for (long revision : new long[] {0, oldest, requests.revision(newest)}) {
       read(process, range.at(revision), false).to(chosen, process.timeout, _ -> {}, _ -> {});
@@ -355,12 +355,12 @@ public final class StoreClients {
     if (!world.isStoreUsed()) {
       return;
     }
-    long newest = history().revision();
+    long newest = history().model().revision();
     watches.forEach(SimulatedWatch::resume);
     awaitNone(() -> closeComplete(newest), END_MICROS, "watch: events are missing for %s");
     awaitNone(this::budgetsInUse, END_MICROS, "budget: all clients are gone, but %s remain");
     awaitNone(
-        () -> history().leases(),
+        () -> history().model().leases(),
         SimulatedLease.SILENT_MICROS_MAX,
         "lease: %s still exist under a leader, though no client renews them");
   }
@@ -385,7 +385,7 @@ public final class StoreClients {
     return inUse;
   }
 
-  private void awaitNone(Supplier<List<?>> left, long micros, String violation) {
+  private void awaitNone(Supplier<Collection<?>> left, long micros, String violation) {
     long deadline = world.nowMicros() + micros;
     while (!left.get().isEmpty()) {
       Violation.unless(world.nowMicros() < deadline, violation, left.get());

@@ -44,8 +44,8 @@ public final class WorldText {
   public static WorldConfig world(Map<String, String> properties) {
     try {
       return new WorldText(properties).world();
-    } catch (
-        IllegalArgumentException e) { // A malformed time, or limits that contradict each other.
+    } catch (IllegalArgumentException e) {
+      // A malformed time, or limits that contradict each other.
       throw ClusterException.usage(String.valueOf(e.getMessage()), "");
     }
   }

@@ -6,9 +6,10 @@
 /// ([io.raftctl.lab.simulation.coverage.Mark]); the missing ones are listed. **States** are the
 /// different states of a whole cluster ([io.raftctl.lab.simulation.coverage.ClusterStates]).
 ///
-/// Everything is measured from outside: the inputs of a node's turn, the messages that it sends,
-/// and the state of core and disk afterwards. The production code contains no marks. They would
-/// need static state, which the seeds of one process would share, or a parameter in every class.
+/// `TurnCoverage` measures the turns of a node from outside: their inputs, the messages that the
+/// node sends, and the state of core and disk afterwards. The production code contains no marks.
+/// They would need static state, which the seeds of one process would share, or a parameter in
+/// every class.
 ///
 /// The package imports the core, but not the simulated world.
 @NullMarked

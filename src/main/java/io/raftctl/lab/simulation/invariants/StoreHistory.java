@@ -42,7 +42,7 @@ public final class StoreHistory {
   /// that no other request writes.
   private final SortedMap<Bytes, Reply> replies = new TreeMap<>();
 
-  /// The commands of those that must never run.
+  /// The commands of refused writes, which must never run.
   private final SortedSet<Bytes> refused = new TreeSet<>();
 
   /// All entries up to this index are repeated.
@@ -228,28 +228,8 @@ public final class StoreHistory {
     return revision < model.compacted() || model.mayDropRevisions();
   }
 
-  /// The revision of the last compaction; -1 if there was none.
-  public long compacted() {
-    return model.compacted();
-  }
-
-  /// The lease of a key; 0 if the key has none or does not exist.
-  public long leaseOf(Bytes key) {
-    KeyValue pair = model.get(key);
-    return pair == null ? 0 : pair.lease();
-  }
-
-  public boolean hasLease(long id) {
-    return model.leases().contains(id);
-  }
-
-  /// The ids of all leases.
-  public List<Long> leases() {
-    return List.copyOf(model.leases());
-  }
-
-  /// The newest revision; 0 until the cluster has revisions.
-  public long revision() {
-    return model.revision();
+  /// The store after the repeated entries.
+  public StoreModel model() {
+    return model;
   }
 }

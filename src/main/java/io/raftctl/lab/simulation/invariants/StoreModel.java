@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It knows the requests that simulated clients send. Those have no inner transactions, compare
 /// single keys, and attach no lease within a transaction.
-final class StoreModel {
+public final class StoreModel {
   /// The estimated memory of an event without the previous key and value.
   private static final long EVENT_BYTES = 512;
 
@@ -57,12 +57,12 @@ final class StoreModel {
   private final List<KeyChange> changes = new ArrayList<>();
 
   /// The newest revision; 0 until the cluster has revisions.
-  long revision() {
+  public long revision() {
     return revision;
   }
 
   /// The oldest revision that clients may watch; -1 if they may watch all.
-  long compacted() {
+  public long compacted() {
     return compacted;
   }
 
@@ -72,7 +72,7 @@ final class StoreModel {
     return mayDropRevisions;
   }
 
-  SortedSet<Long> leases() {
+  public SortedSet<Long> leases() {
     return leases;
   }
 
@@ -213,7 +213,7 @@ final class StoreModel {
     all.put(revision + 1, pair);
   }
 
-  @Nullable KeyValue get(Bytes key) {
+  public @Nullable KeyValue get(Bytes key) {
     return existing(versions.getOrDefault(key, new TreeMap<>()), revision + 1);
   }
 

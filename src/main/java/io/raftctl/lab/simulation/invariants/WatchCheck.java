@@ -56,7 +56,7 @@ public final class WatchCheck {
 
   /// The node has confirmed the watch. A revision that no node has yet would hide later writes.
   public void created(long revision) {
-    long newest = history.get().revision();
+    long newest = history.get().model().revision();
     Violation.unless(
         start.least <= revision && revision <= newest,
         "watch start: it is confirmed with revision %d, and not with one from %d to %d",

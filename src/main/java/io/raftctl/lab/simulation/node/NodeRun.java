@@ -223,8 +223,7 @@ public final class NodeRun implements AutoCloseable {
     for (Message message : messages) {
       Address address = addressOf(message.to());
       if (address != null) {
-        world.send(
-            new Packet(message, node.incarnation(), node.formats(), node.address(), address));
+        world.send(node, message, address);
       }
     }
   }
@@ -239,7 +238,7 @@ public final class NodeRun implements AutoCloseable {
   }
 
   /// Receives a message, which contains the address of its sender.
-  void arrive(Packet packet) {
+  public void arrive(Packet packet) {
     reportedAddresses.put(packet.message().from(), packet.sender());
     if (packet.message() instanceof Message.TermReply reply) {
       reply
@@ -433,7 +432,6 @@ public final class NodeRun implements AutoCloseable {
   private void endSync(long turn) {
     store.sync();
     syncing = false;
-
     arrive(new Input.Synced(turn));
     if (syncWanted > turn) {
       sync(syncWanted);

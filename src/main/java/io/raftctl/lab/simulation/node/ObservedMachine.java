@@ -60,7 +60,9 @@ final class ObservedMachine implements StoreMachine {
       discardState();
       throw new MachineLostException("lost again at " + index);
     }
-    if (node.losesMachine() && index > keepsStateTo && node.random().nextInt(LOSS_RARITY) == 0) {
+    // Only an external program loses its state, and only while there are faults.
+    boolean mayLose = world.config().core().appliesAsync() && !world.isSettling();
+    if (mayLose && index > keepsStateTo && node.random().nextInt(LOSS_RARITY) == 0) {
       lostAt = index;
       lossesLeft = node.random().nextInt(LOSSES_AT_ONE_MAX);
       world.note(node.id(), node.id() + " loses its state machine at " + index);

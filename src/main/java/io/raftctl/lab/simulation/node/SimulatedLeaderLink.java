@@ -29,18 +29,9 @@ import org.jspecify.annotations.Nullable;
 /// Carries the requests that a node passes on to the leader, and their answers, over the simulated
 /// network. A lost message breaks the connection, which the node notices. Behind a cut link, or if
 /// the leader crashes, the request gets no answer until its time is over.
-final class SimulatedLeaderLink implements LeaderLink, Peers {
+record SimulatedLeaderLink(World world, SimulatedNode node, NodeRun run)
+    implements LeaderLink, Peers {
   private static final long REQUEST_BYTES = 1 << 10;
-
-  private final SimulatedNode node;
-  private final NodeRun run;
-  private final World world;
-
-  SimulatedLeaderLink(SimulatedNode node, NodeRun run) {
-    this.node = node;
-    this.run = run;
-    this.world = node.world();
-  }
 
   @Override
   public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {

@@ -10,7 +10,6 @@ import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.RecoveredCluster;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.observers.ClientHistory;
-import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
@@ -89,15 +88,11 @@ public final class SimulatedNode {
 
   private long pausedUntilMicros;
 
-  /// Whether the state machine sometimes loses its state.
-  private boolean losesMachine;
-
   public SimulatedNode(NodeId id, World world, SplittableGenerator random) {
     this.id = id;
     this.world = world;
     this.random = random;
     this.clock = new MachineClock(world);
-    this.losesMachine = world.config().core().appliesAsync();
     this.address = new Address("node-" + id, 1);
     this.disk = world.config().disks().empty(id, random);
     this.trouble = new DiskTrouble(id, world, disk);
@@ -130,7 +125,7 @@ public final class SimulatedNode {
     return incarnation;
   }
 
-  int formats() {
+  public int formats() {
     return world.config().core().keepsBooks() ? formats : FormatVersion.FIRST;
   }
 
@@ -168,10 +163,6 @@ public final class SimulatedNode {
   /// The current faults of the disk.
   public DiskTrouble disk() {
     return trouble;
-  }
-
-  boolean losesMachine() {
-    return losesMachine;
   }
 
   /// The node has installed a leader's snapshot.
@@ -455,7 +446,6 @@ public final class SimulatedNode {
     if (trouble.hangsForGood()) {
       crash();
     }
-    losesMachine = false;
     clock.resume();
     pausedUntilMicros = 0;
     pauseChanged(0);
@@ -504,12 +494,6 @@ public final class SimulatedNode {
       run.pauseChanged();
     }
     world.events().pauses(world.nowMicros(), id, untilMicros);
-  }
-
-  public void receive(Packet packet) {
-    if (run != null) {
-      run.arrive(packet);
-    }
   }
 
   /// @param header null for a command that is not repeated

@@ -84,7 +84,7 @@ public final class SimulatedServices implements Background {
         new Admission(
             served, members, keys, RequestRules.OPERATIONS_MAX, CommandSize.DEFAULT_BYTES_MAX);
     LeaderForwarder leader = new LeaderForwarder(served, members, this);
-    link = new SimulatedLeaderLink(node, run);
+    link = new SimulatedLeaderLink(node.world(), node, run);
     Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0);
     access =
         new AccessControl(

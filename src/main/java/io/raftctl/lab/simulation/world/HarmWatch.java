@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the first [Harm] in a world whose nodes lack a rule, and the step that has caused it.
 ///
@@ -55,26 +54,23 @@ public final class HarmWatch {
   /// The term and the commit index of each node that led at the end of its last turn.
   private final SortedMap<NodeId, EntryId> leading = new TreeMap<>();
 
-  /// The terms that nodes have begun without a majority, each with the first one of its series.
+  /// The terms that nodes have begun without a majority, each with the step that began the first of
+  /// these successive terms.
   private final SortedMap<Long, Harm.Cause> hopelessTerms = new TreeMap<>();
 
-  /// The followers that need a snapshot, each with the first one that was not sent.
+  /// The followers that need a snapshot, each with the step in which the leader first withheld it.
   private final SortedMap<NodeId, Harm.Cause> waiting = new TreeMap<>();
 
   /// The index of the first attempt of each request that was appended again as a new one.
   private final SortedMap<RequestId, Long> repeated = new TreeMap<>();
 
-  private @Nullable Harm harm;
+  private boolean hasFound;
 
   /// @param listener gets the first harm
   HarmWatch(Rule rule, World world, Consumer<Harm> listener) {
     this.rule = rule;
     this.world = world;
     this.listener = listener;
-  }
-
-  public @Nullable Harm harm() {
-    return harm;
   }
 
   /// Whether the run differs from that with the rule by now.
@@ -102,9 +98,9 @@ public final class HarmWatch {
   }
 
   private void found(String text, String property, Harm.Cause cause) {
-    if (harm == null) {
-      harm = new Harm(rule, world.nowMicros(), text, property, cause);
-      listener.accept(harm);
+    if (!hasFound) {
+      hasFound = true;
+      listener.accept(new Harm(rule, world.nowMicros(), text, property, cause));
     }
   }
 
@@ -114,7 +110,9 @@ public final class HarmWatch {
   }
 
   private boolean isReachable(NodeId from, NodeId to) {
-    return world.node(to).running() && !world.node(to).isPaused() && world.areLinked(from, to);
+    return world.node(to).running()
+        && !world.node(to).isPaused()
+        && world.network().areLinked(from, to);
   }
 
   /// Called after each turn of a node.

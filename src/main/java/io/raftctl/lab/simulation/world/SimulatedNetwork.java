@@ -26,12 +26,7 @@ public final class SimulatedNetwork {
   /// @param receiver the address of the receiver; a node that has moved since does not get the
   ///   message
   public record Packet(
-      Message message, long incarnation, int formats, Address sender, Address receiver) {
-    /// The same packet with another message.
-    Packet with(Message other) {
-      return new Packet(other, incarnation, formats, sender, receiver);
-    }
-  }
+      Message message, long incarnation, int formats, Address sender, Address receiver) {}
 
   /// The link from one node to another.
   private static final class LinkState {
@@ -103,8 +98,9 @@ public final class SimulatedNetwork {
     link(from, to).cut = true;
   }
 
-  boolean isCut(NodeId from, NodeId to) {
-    return link(from, to).cut;
+  /// Whether the links between two nodes are uncut in both directions.
+  public boolean areLinked(NodeId one, NodeId other) {
+    return !link(one, other).cut && !link(other, one).cut;
   }
 
   /// The single directions that are cut, each as `FROM>TO`.

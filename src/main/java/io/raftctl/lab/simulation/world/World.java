@@ -54,7 +54,6 @@ public final class World {
   private final Safety safety;
   private final ClusterStates states;
   private final SimulatedNetwork network;
-  private long syncMicrosMax;
   private long nextSession = FIRST_SESSION;
   private boolean isSettling;
   private boolean isStoreUsed;
@@ -65,7 +64,6 @@ public final class World {
     this.observers = observers;
     this.injectedBug = injectedBug.in(this);
     trace = new Trace(schedule, observers.trace());
-    syncMicrosMax = config.disks().syncMicrosMax();
     for (int node = 1; node <= config.nodes() + config.spares(); node++) {
       ids.add(new NodeId(Integer.toString(node)));
     }
@@ -142,10 +140,9 @@ public final class World {
         });
   }
 
-  /// Begins the final phase of a run, in which syncs are fast.
+  /// Begins the final phase of a run.
   public void beginSettling() {
     isSettling = true;
-    syncMicrosMax = CALM_SYNC_MICROS;
   }
 
   /// Whether the final phase has begun: no faults are injected, and clients begin no new requests.
@@ -162,13 +159,14 @@ public final class World {
   private void deliver(Packet packet) {
     SimulatedNode node = nodes.get(packet.message().to());
     if (node != null && node.address().equals(packet.receiver())) {
-      if (node.running()) {
+      NodeRun run = node.run();
+      if (run == null) {
+        observers.events().loses(nowMicros(), packet.message());
+      } else {
         trace.keep(node.id().value(), new MessageText(Way.RECEIVES, packet.message()));
         observers.events().receives(nowMicros(), packet.message());
-      } else {
-        observers.events().loses(nowMicros(), packet.message());
+        run.arrive(packet);
       }
-      node.receive(packet);
     }
   }
 
@@ -272,8 +270,8 @@ public final class World {
   }
 
   /// Sends a message over the network.
-  public void send(Packet packet) {
-    Message message = injectedBug.sent(packet.message());
+  public void send(SimulatedNode from, Message intended, Address to) {
+    Message message = injectedBug.sent(intended);
     if (message == null) {
       return;
     }
@@ -281,7 +279,7 @@ public final class World {
     trace.mix(message.hashCode());
     trace.keep(message.from().value(), new MessageText(Way.SENDS, message));
     observers.events().sends(nowMicros(), message);
-    network.send(packet.with(message));
+    network.send(new Packet(message, from.incarnation(), from.formats(), from.address(), to));
   }
 
   /// Whether others could commit the entries of this leader: a majority without it runs on disks
@@ -382,14 +380,9 @@ public final class World {
     isStoreUsed = true;
   }
 
-  /// Whether the links between two nodes are uncut in both directions.
-  public boolean areLinked(NodeId one, NodeId other) {
-    return !network.isCut(one, other) && !network.isCut(other, one);
-  }
-
   /// The longest duration of a sync at the moment.
   public long syncMicrosMax() {
-    return syncMicrosMax;
+    return isSettling ? CALM_SYNC_MICROS : config.disks().syncMicrosMax();
   }
 
   /// Adds a line to the trace.
