@@ -10,7 +10,6 @@ import io.raftctl.lab.torture.Target;
 import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.chart.Span;
 import io.raftctl.raft.NodeId;
-import io.raftctl.server.live.EventClock;
 import io.raftctl.server.live.LiveEvents;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +30,6 @@ final class RunRecording implements AutoCloseable {
 
   private static final long AROUND_WAIT_MICROS_MAX = 30_000_000;
 
-  private final EventClock now = new EventClock();
   private final EventRecording recording = new EventRecording();
   private final Thread recorder;
   private final RunClock clock;
@@ -41,12 +39,11 @@ final class RunRecording implements AutoCloseable {
 
   /// Returns once the states of the nodes are known, or after [#LAST_EVENTS_MAX].
   RunRecording(Target target) throws InterruptedException {
-    this.recorder =
-        recording.start(
-            new LiveEvents(() -> addresses(target), target.endpoints().credentials(), null, now));
+    LiveEvents events = new LiveEvents(() -> addresses(target), target.endpoints().credentials());
+    this.recorder = recording.start(events);
     recording.awaitNow(Map.of(), LAST_EVENTS_MAX);
     this.clock = new RunClock();
-    this.startMicros = now.getAsLong();
+    this.startMicros = events.nowMicros();
   }
 
   /// The clock of the run, whose times the page shows.

@@ -27,7 +27,9 @@ import io.raftctl.lab.torture.TortureResult;
 import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.nemesis.Fault;
-import io.raftctl.lab.torture.nemesis.RemoteNemesis;
+import io.raftctl.lab.torture.nemesis.Repeater;
+import io.raftctl.lab.torture.nemesis.RequestNemesis;
+import io.raftctl.lab.torture.workload.Recorder;
 import io.raftctl.lab.torture.workload.Workload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -145,7 +147,7 @@ public final class TortureCommand extends Subcommand {
       try (RunRecording recording = page.getValue() == null ? null : new RunRecording(target)) {
         RunClock clock = recording == null ? new RunClock() : recording.clock();
         TortureReport to = new TortureReport(report, plan, words(), histories, recording);
-        TortureResult result = Torture.run(target, plan, clock, timeline, to);
+        TortureResult result = new Torture(plan, target, new Recorder(clock, timeline), to).run();
         long end = clock.now();
         verdict = to.print(result);
         if (recording != null) {
@@ -219,8 +221,9 @@ public final class TortureCommand extends Subcommand {
 
   /// The options that determine the faults, as on the command line.
   private String words() {
-    StringBuilder words = new StringBuilder(target()).append(Options.isSet(tls) ? " --tls" : "");
-    for (OptionSpec option : List.of(nodes, nemesis, workload, rate)) {
+    StringBuilder words = new StringBuilder(written(endpoints) + written(operators));
+    words.append(Options.isSet(tls) ? " --tls" : "");
+    for (OptionSpec option : List.of(cluster, nodes, nemesis, workload, rate)) {
       Object value = option.getValue();
       if (value != null) {
         words.append(" " + option.longestName() + " " + value);
@@ -229,25 +232,16 @@ public final class TortureCommand extends Subcommand {
     return words.toString();
   }
 
-  private String target() {
-    if (endpoints.getValue() == null) {
-      return cluster.getValue() == null ? "" : " --cluster " + cluster.getValue();
-    }
-    return written(endpoints, " -e ") + written(operators, " --operators ");
-  }
-
   private Target target(TorturePlan plan, Report report) throws InterruptedException {
     Console console = report.console();
     Path parent = console.directory().resolve(Options.valueOr(data, "."));
     String run = Long.toString(System.currentTimeMillis(), 36);
-    Endpoints remote = endpoints(endpoints, "-e");
+    Endpoints remote = endpoints(endpoints);
     if (remote != null) {
 
       return RemoteTarget.connect(
           new RemoteTarget.Location(
-              TlsOptions.withEnvironment(console, remote),
-              endpoints(operators, "--operators"),
-              parent),
+              TlsOptions.withEnvironment(console, remote), endpoints(operators), parent),
           plan.faults(),
           run,
           unhealed -> report.actionFailed(unhealed));
@@ -263,14 +257,14 @@ public final class TortureCommand extends Subcommand {
     return new NewCluster(launcher.start().cluster());
   }
 
-  private static String written(OptionSpec option, String name) {
-    Endpoints given = endpoints(option, name.strip());
-    return given == null ? "" : name + given;
+  private static String written(OptionSpec option) {
+    Endpoints given = endpoints(option);
+    return given == null ? "" : " " + option.shortestName() + " " + given;
   }
 
-  private static @Nullable Endpoints endpoints(OptionSpec option, String source) {
+  private static @Nullable Endpoints endpoints(OptionSpec option) {
     List<String> given = option.getValue();
-    return given == null ? null : Options.read(() -> Endpoints.parse(given, source));
+    return given == null ? null : Options.read(() -> Endpoints.parse(given, option.shortestName()));
   }
 
   private static Target detached(String name, String run, ClusterRegistry registry) {
@@ -281,7 +275,7 @@ public final class TortureCommand extends Subcommand {
           "start one with 'raftctl local-cluster --detach --name " + name + "'");
     }
     LocalCluster cluster = LocalCluster.attach(found.getFirst(), registry, JavaNodeProgram.small());
-    return new ExistingCluster(cluster, run);
+    return new ExistingCluster(cluster, run, Repeater.USUAL);
   }
 
   /// The faults to inject. The default for an existing cluster does not replace its members. For a
@@ -289,7 +283,7 @@ public final class TortureCommand extends Subcommand {
   private List<Fault> faults() {
     String words = nemesis.getValue();
     if (endpoints.getValue() != null) {
-      return RemoteNemesis.choose(words, operators.getValue() != null);
+      return RequestNemesis.choose(words, operators.getValue() != null);
     }
     if (words != null) {
       return Fault.parse(words);

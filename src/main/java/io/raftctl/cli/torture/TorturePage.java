@@ -32,12 +32,8 @@ record TorturePage(
   ///
   /// @param nodes the events of the nodes
   String html(ClusterPage nodes) {
-    List<JsonArray> leaders =
-        timeline.leaderChanges().stream().map(it -> array(micros(it.at()), it.term())).toList();
-    List<JsonArray> points =
-        timeline.points().stream()
-            .map(it -> array(micros(it.at()), it.answers(), it.medianMicros(), it.p99Micros()))
-            .toList();
+    List<List<Long>> leaders =
+        timeline.leaderChanges().stream().map(it -> List.of(micros(it.at()), it.term())).toList();
     return nodes.html(
         JsonData.of(
                 "title",
@@ -46,10 +42,10 @@ record TorturePage(
             .and("broken", !(result instanceof TortureResult.Passed))
             .and("end", micros(endNanos))
             .and("marks", marks())
-            .and("injected", new JsonArray(faults.stream().map(TorturePage::fault).toList()))
-            .and("rounds", new JsonArray(rounds.stream().map(TorturePage::round).toList()))
-            .and("leaders", new JsonArray(leaders))
-            .and("points", new JsonArray(points)));
+            .and("injected", faults.stream().map(TorturePage::fault).toList())
+            .and("rounds", rounds.stream().map(TorturePage::round).toList())
+            .and("leaders", leaders)
+            .and("points", timeline.points().stream().map(TorturePage::point).toList()));
   }
 
   private String verdict() {
@@ -104,15 +100,15 @@ record TorturePage(
         .and("operations", round.operations());
   }
 
-  private static JsonArray span(Span span) {
-    return array(micros(span.begin()), micros(span.end()));
+  private static List<Number> point(ResponseTimeline.Point point) {
+    return List.of(micros(point.at()), point.answers(), point.medianMicros(), point.p99Micros());
+  }
+
+  private static List<Long> span(Span span) {
+    return List.of(micros(span.begin()), micros(span.end()));
   }
 
   private static long micros(long nanos) {
     return nanos / 1000;
-  }
-
-  private static JsonArray array(Object... items) {
-    return new JsonArray(List.of(items));
   }
 }

@@ -113,38 +113,39 @@ final class TortureReport implements RoundListener {
     return switch (ending) {
       case TortureResult.Passed _ -> {
         if (!report.json()) {
-          withoutEffect().forEach(report::line);
-          report.line(
-              "seed %d, %d %s, %s: nothing lost, nothing applied twice"
-                  .formatted(
-                      plan.seed(),
-                      rounds.size(),
-                      rounds.size() == 1 ? "round" : "rounds",
-                      words(sum(rounds))));
-          report.line(
-              "%d operations of the %s workload: linearizable in every round"
-                  .formatted(
-                      rounds.stream().mapToInt(Round::operations).sum(), plan.workload().word()));
-          if (plan.workload() == Workload.WATCH) {
-            report.line("each watch reported each change once and in order");
-          }
+          printPassed();
         }
         yield ExitCode.DONE;
       }
       case TortureResult.Failed(int number, String what, Evidence evidence) ->
           report.negative("violation", "round " + number + ": " + what, repeatHint(evidence));
       case TortureResult.NotLinearizable it -> print(it);
-      case TortureResult.Undecided(int number, Verdict.Unknown unknown, Evidence evidence) -> {
-        report.fail(
-            new Problem(
-                ErrorCode.INDETERMINATE,
-                "round %d: unknown whether the operations on %s are linearizable, since %s ran out"
-                    .formatted(
-                        number, unknown.key(), unknown.exhausted().name().toLowerCase(Locale.ROOT)),
-                evidence.description() + "; use a lower --rate"));
-        yield ExitCode.INDETERMINATE;
-      }
+      case TortureResult.Undecided it -> print(it);
     };
+  }
+
+  private void printPassed() {
+    withoutEffect().forEach(report::line);
+    String count = rounds.size() + (rounds.size() == 1 ? " round" : " rounds");
+    report.line(
+        "seed %d, %s, %s: nothing lost, nothing applied twice"
+            .formatted(plan.seed(), count, words(sum(rounds))));
+    report.line(
+        "%d operations of the %s workload: linearizable in every round"
+            .formatted(operations(), plan.workload().word()));
+    if (plan.workload() == Workload.WATCH) {
+      report.line("each watch reported each change once and in order");
+    }
+  }
+
+  private ExitCode print(TortureResult.Undecided ending) {
+    String exhausted = ending.unknown().exhausted().name().toLowerCase(Locale.ROOT);
+    String message =
+        "round %d: unknown whether the operations on %s are linearizable, since %s ran out"
+            .formatted(ending.round(), ending.unknown().key(), exhausted);
+    String hint = ending.evidence().description() + "; use a lower --rate";
+    report.fail(new Problem(ErrorCode.INDETERMINATE, message, hint));
+    return ExitCode.INDETERMINATE;
   }
 
   private ExitCode print(TortureResult.NotLinearizable ending) {
@@ -188,8 +189,7 @@ final class TortureReport implements RoundListener {
   /// A line for each fault that never had an effect.
   private List<String> withoutEffect() {
     return plan.faults().stream()
-        .filter(fault -> rounds.stream().anyMatch(round -> round.fault() == fault))
-        .filter(fault -> effects(rounds.stream().filter(it -> it.fault() == fault).toList()) == 0)
+        .filter(fault -> !roundsOf(fault).isEmpty() && effects(roundsOf(fault)) == 0)
         .map(fault -> fault.word() + " never had an effect, so its rounds prove nothing")
         .toList();
   }
@@ -203,7 +203,7 @@ final class TortureReport implements RoundListener {
     Table table =
         new Table("NEMESIS", "ROUNDS", "EFFECTS", "ACKNOWLEDGED", "REFUSED", "UNKNOWN", "GAP MS");
     for (Fault fault : plan.faults()) {
-      List<Round> its = rounds.stream().filter(round -> round.fault() == fault).toList();
+      List<Round> its = roundsOf(fault);
       Tally commands = sum(its);
       table.row(
           fault.word(),
@@ -221,7 +221,7 @@ final class TortureReport implements RoundListener {
     return add(sum(rounds), JsonData.of("seed", plan.seed()).and("roundsKept", rounds.size()))
         .and("longestGapMillis", gap(rounds).toMillis())
         .and("workload", plan.workload().word())
-        .and("operations", rounds.stream().mapToInt(Round::operations).sum())
+        .and("operations", operations())
         .and("violation", violation(ending))
         .and("rounds", rounds.stream().map(TortureReport::json).toList());
   }
@@ -251,6 +251,14 @@ final class TortureReport implements RoundListener {
     return json.and("acknowledged", commands.acknowledged())
         .and("refused", commands.refused())
         .and("inDoubt", commands.unknown());
+  }
+
+  private List<Round> roundsOf(Fault fault) {
+    return rounds.stream().filter(round -> round.fault() == fault).toList();
+  }
+
+  private int operations() {
+    return rounds.stream().mapToInt(Round::operations).sum();
   }
 
   private static Tally sum(List<Round> rounds) {

@@ -6,9 +6,4 @@ import java.nio.file.Path;
 ///
 /// @param directory for a history that is not linearizable; it may not exist yet
 /// @param description says where the nodes' data are, without a full stop
-public record Evidence(Path directory, String description) {
-  /// Evidence in a directory with the nodes' data and logs.
-  static Evidence in(Path directory) {
-    return new Evidence(directory, "data and logs are in " + directory);
-  }
-}
+public record Evidence(Path directory, String description) {}

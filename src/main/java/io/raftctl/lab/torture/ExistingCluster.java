@@ -17,12 +17,8 @@ public final class ExistingCluster extends LocalTarget {
 
   /// @param cluster a detached cluster
   /// @param run makes the keys of this run unique
-  public ExistingCluster(LocalCluster cluster, String run) {
-    this(cluster, run, Repeater.USUAL);
-  }
-
   /// @param repeater for the request to heal all links
-  ExistingCluster(LocalCluster cluster, String run, Repeater repeater) {
+  public ExistingCluster(LocalCluster cluster, String run, Repeater repeater) {
     super(cluster, "torture-" + run + "-");
     this.repeater = repeater;
     cleanup.prepare();

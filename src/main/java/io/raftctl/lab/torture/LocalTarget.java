@@ -6,6 +6,7 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.torture.nemesis.Gate;
 import io.raftctl.lab.torture.nemesis.Nemesis;
 import io.raftctl.lab.torture.nemesis.ProcessNemesis;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -44,7 +45,8 @@ abstract class LocalTarget implements Target {
 
   @Override
   public Nemesis nemesis(Random random) {
-    return new ProcessNemesis(cluster, endpoints(), prefix, gate, random);
+    return new ProcessNemesis(
+        cluster, endpoints(), prefix, gate, random, Nemesis.RECOVERY_TIME_MAX);
   }
 
   @Override
@@ -74,6 +76,7 @@ abstract class LocalTarget implements Target {
 
   @Override
   public Evidence keep() {
-    return Evidence.in(cluster.description().directory());
+    Path directory = cluster.description().directory();
+    return new Evidence(directory, "data and logs are in " + directory);
   }
 }

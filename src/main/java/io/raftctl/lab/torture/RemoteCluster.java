@@ -24,20 +24,11 @@ import java.util.TreeMap;
 
 /// Finds the members of a remote cluster, and checks that it is healthy before the first fault.
 /// These checks change nothing in the cluster.
-final class RemoteCluster {
+///
+/// @param addresses the nodes' client addresses by id
+record RemoteCluster(
+    Members members, SortedMap<String, String> addresses, NodeProbe probe, ClusterWatch observer) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private final Members members;
-  private final SortedMap<String, String> addresses;
-  private final NodeProbe probe;
-  private final ClusterWatch watch;
-
-  private RemoteCluster(Members members, SortedMap<String, String> addresses, NodeProbe probe) {
-    this.probe = probe;
-    this.watch = new ClusterWatch(probe);
-    this.members = members;
-    this.addresses = addresses;
-  }
 
   /// Finds all members. An address from the user replaces the address that the cluster has for the
   /// same node, since the user knows which addresses this machine can reach.
@@ -68,11 +59,7 @@ final class RemoteCluster {
       Optional<String> id = probe.status(address).map(NodeReport::id);
       id.filter(it -> members.member(it).isPresent()).ifPresent(it -> addresses.put(it, address));
     }
-    return new RemoteCluster(members, addresses, probe);
-  }
-
-  SortedMap<String, String> addresses() {
-    return addresses;
+    return new RemoteCluster(members, addresses, probe, new ClusterWatch(probe));
   }
 
   ClientCredentials credentials() {
@@ -87,7 +74,7 @@ final class RemoteCluster {
   }
 
   Observation observe() {
-    return watch.look(addresses, addresses.keySet());
+    return observer.look(addresses, addresses.keySet());
   }
 
   /// Refuses a cluster with a missing or unhealthy node or with an active fault. Otherwise the run

@@ -11,18 +11,22 @@ import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.nemesis.Gate;
+import io.raftctl.lab.torture.nemesis.MachineNemesis;
 import io.raftctl.lab.torture.nemesis.Nemesis;
-import io.raftctl.lab.torture.nemesis.RemoteNemesis;
 import io.raftctl.lab.torture.nemesis.RepeatedLinks;
 import io.raftctl.lab.torture.nemesis.Repeater;
+import io.raftctl.lab.torture.nemesis.RequestNemesis;
+import io.raftctl.lab.torture.nemesis.TargetNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster whose nodes run elsewhere and may serve other clients meanwhile. At the end [Cleanup]
@@ -81,7 +85,7 @@ public final class RemoteTarget implements Target {
           "the cluster has one voter, and so no link to block", "remove partition from --nemesis");
     }
     cluster.requireFaults();
-    boolean needsMachines = faults.contains(Fault.DISK) || faults.contains(Fault.CLOCK);
+    boolean needsMachines = faults.stream().anyMatch(it -> it.needs(Fault.Access.OPERATOR_PORTS));
     SortedMap<String, MachineFaultsClient> machines =
         location.operators() != null && needsMachines
             ? cluster.machines(location.operators())
@@ -127,14 +131,10 @@ public final class RemoteTarget implements Target {
 
   @Override
   public Nemesis nemesis(Random random) {
-    return new RemoteNemesis(
-        new RemoteNemesis.Targets(
-            List.copyOf(nodes().keySet()), cluster.voters(), machines, cluster::observe),
-        links,
-        endpoints,
-        prefix(),
-        gate,
-        random);
+    TargetNodes targets = new TargetNodes(cluster::voters, cluster::observe, random);
+    Function<String, MachineFaultsClient> clients = id -> Objects.requireNonNull(machines.get(id));
+    MachineNemesis faults = new MachineNemesis(clients, endpoints, prefix(), targets, gate, random);
+    return new RequestNemesis(links, () -> List.copyOf(nodes().keySet()), faults, targets, gate);
   }
 
   @Override

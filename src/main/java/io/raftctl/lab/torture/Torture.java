@@ -4,15 +4,13 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Observation;
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.Outcome;
 import io.raftctl.lab.linearizability.Checker;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Operation;
 import io.raftctl.lab.linearizability.Verdict;
 import io.raftctl.lab.linearizability.model.Models;
-import io.raftctl.lab.torture.chart.ResponseTimeline;
-import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.chart.Span;
-import io.raftctl.lab.torture.count.Counter;
 import io.raftctl.lab.torture.count.CounterChecker;
 import io.raftctl.lab.torture.count.CounterLoad;
 import io.raftctl.lab.torture.nemesis.Fault;
@@ -24,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
@@ -43,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node that ends by itself or does not come back breaks a promise too.
 public final class Torture {
-  /// The deadline for the cluster to accept commands again, and for its nodes to agree.
-  private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
 
   /// The cluster serves again after this many acknowledgements. The first ones may belong to
   /// commands from before the fault.
@@ -56,13 +53,13 @@ public final class Torture {
   /// The time limit of the check of a round's history, which usually takes milliseconds.
   private static final Duration CHECK_TIME_MAX = Duration.ofMinutes(2);
 
-  private final RunClock clock;
   private final TorturePlan plan;
-  private final ResponseTimeline timeline;
+
   private final RoundListener listener;
   private final Recorder recorder;
   private final Target target;
   private final Endpoints endpoints;
+
   private final Nemesis nemesis;
   private final Random order;
   private final Random work;
@@ -72,18 +69,12 @@ public final class Torture {
 
   private final AtomicReference<@Nullable String> unexpectedEnd = new AtomicReference<>();
 
-  private Torture(
-      TorturePlan plan,
-      Target target,
-      RunClock clock,
-      ResponseTimeline timeline,
-      RoundListener listener) {
-    this.clock = clock;
+  /// @param recorder its clock was created just before the run
+  public Torture(TorturePlan plan, Target target, Recorder recorder, RoundListener listener) {
     this.plan = plan;
     this.target = target;
-    this.timeline = timeline;
+    this.recorder = recorder;
     this.listener = listener;
-    this.recorder = new Recorder(clock);
     this.endpoints = target.endpoints();
     Random seeded = new Random(plan.seed());
     this.order = new Random(seeded.nextLong());
@@ -94,37 +85,28 @@ public final class Torture {
 
   /// Runs all rounds, or stops after the first one that does not pass.
   ///
-  /// @param clock the clock of the run, which was created just before this call
-  /// @param timeline records every answer
   /// @throws ClusterException if the cluster is not healthy before the first fault, unless a node
   ///   has ended by itself
-  public static TortureResult run(
-      Target target,
-      TorturePlan plan,
-      RunClock clock,
-      ResponseTimeline timeline,
-      RoundListener listener)
-      throws InterruptedException {
-    Torture torture = new Torture(plan, target, clock, timeline, listener);
-    if (!torture.nodesAgree()) {
-      torture.requireNotEnding();
-      String death = torture.unexpectedEnd.get();
+  public TortureResult run() throws InterruptedException {
+    if (!nodesAgree()) {
+      requireNotEnding();
+      String death = unexpectedEnd.get();
       if (death != null) {
-        return torture.broken(1, death);
+        return broken(1, death);
       }
       throw ClusterException.unavailable(
-          torture.disagreement(), "check that all nodes run, and repeat the run");
+          disagreement(), "check that all nodes run, and repeat the run");
     }
-    return torture.rounds();
+    return rounds();
   }
 
   private TortureResult rounds() throws InterruptedException {
-    for (int number = 1; isRoundDue(number, Duration.ofNanos(clock.now())); number++) {
-      Optional<TortureResult> found;
+    for (int number = 1; isRoundDue(number, Duration.ofNanos(recorder.now())); number++) {
+      TortureResult found;
       try {
         found = round(number);
       } catch (ClusterException e) {
-        found = Optional.of(broken(number, e.problem().message()));
+        found = broken(number, e.problem().message());
       }
       listener.history(recorder.drain()); // Empty if the round has reported its history.
       requireNotEnding();
@@ -132,8 +114,8 @@ public final class Torture {
       if (death != null) { // It is the cause of any other failure.
         return broken(number, death);
       }
-      if (found.isPresent()) {
-        return found.get();
+      if (!(found instanceof TortureResult.Passed)) {
+        return found;
       }
     }
     return new TortureResult.Passed();
@@ -154,37 +136,36 @@ public final class Torture {
         && (plan.time() == null || elapsed.compareTo(plan.time()) < 0);
   }
 
-  private Optional<TortureResult> round(int number) throws InterruptedException {
-    long start = clock.now();
+  /// @throws ClusterException if the cluster breaks a promise other than linearizability
+  private TortureResult round(int number) throws InterruptedException {
+    long start = recorder.now();
     Fault fault = next();
     String prefix = target.prefix() + number + "-";
     int workloadRate = plan.rate() / WORKLOAD_SHARE;
     try (CounterLoad load =
-            new CounterLoad(endpoints, prefix, plan.rate() - workloadRate, clock, timeline);
+            new CounterLoad(endpoints, prefix, plan.rate() - workloadRate, recorder);
         Workers workers = workers(prefix, workloadRate)) {
       workers.start();
       requireServed(load);
-      long begin = clock.now();
+      long begin = recorder.now();
       Injection action = nemesis.inject(fault);
-      long end = clock.now();
+      long end = recorder.now();
       recorder.fault(action.words(), begin, end);
       requireServed(load);
       workers.finish();
-      List<Counter> counters = load.finish();
-      Span underLoad = new Span(start, clock.now());
+      Map<String, List<Outcome>> outcomes = load.finish();
+      Span underLoad = new Span(start, recorder.now());
       requireAgreement();
       workers.readBack();
       History history = recorder.drain();
       listener.history(history);
 
       CounterChecker checker = new CounterChecker(target.nodes(), endpoints);
-      Optional<String> broken = broken(checker, counters, workers);
-      if (broken.isPresent()) {
-        return Optional.of(broken(number, broken.get()));
-      }
-      Optional<TortureResult> verdict = check(number, history);
-      if (verdict.isPresent()) {
-        return verdict;
+      outcomes.forEach(checker::resolve);
+      requireNoViolation(checker, workers);
+      TortureResult result = check(number, history);
+      if (!(result instanceof TortureResult.Passed)) {
+        return result;
       }
       listener.round(
           new Round(
@@ -198,21 +179,18 @@ public final class Torture {
               checker.tally(),
               history.operations().size(),
               unknown(history),
-              Duration.ofNanos(clock.now() - start)));
+              Duration.ofNanos(recorder.now() - start)));
+      return result;
     }
-    return Optional.empty();
   }
 
   private Workers workers(String prefix, int rate) {
     Random random = new Random(work.nextLong());
-    return new Workers(plan.workload(), prefix, rate, endpoints, recorder, timeline, random);
+    return new Workers(plan.workload(), prefix, rate, endpoints, recorder, random);
   }
 
-  private Optional<String> broken(CounterChecker checker, List<Counter> counters, Workers workers)
+  private void requireNoViolation(CounterChecker checker, Workers workers)
       throws InterruptedException {
-    for (Counter counter : counters) {
-      checker.resolve(counter);
-    }
     requireAgreement();
     Optional<String> broken = checker.violation().or(workers::broken);
     if (broken.isEmpty() && checker.difference(workers.keys()).isPresent()) {
@@ -221,20 +199,21 @@ public final class Torture {
       requireAgreement();
       broken = checker.difference(workers.keys());
     }
-    return broken;
+    if (broken.isPresent()) {
+      throw ClusterException.negative(broken.get(), "");
+    }
   }
 
-  private Optional<TortureResult> check(int number, History history) throws InterruptedException {
+  private TortureResult check(int number, History history) throws InterruptedException {
     Runtime machine = Runtime.getRuntime();
     Checker checker = new Checker(machine.availableProcessors(), machine.maxMemory() / 4);
     Deadline deadline = Deadline.after(CHECK_TIME_MAX);
     Models model = plan.workload().model();
     return switch (checker.check(model.model(), history.operations(), deadline::isOver)) {
-      case Verdict.Linearizable _ -> Optional.empty();
+      case Verdict.Linearizable _ -> new TortureResult.Passed();
       case Verdict.Illegal illegal ->
-          Optional.of(new TortureResult.NotLinearizable(number, history, illegal, target.keep()));
-      case Verdict.Unknown unknown ->
-          Optional.of(new TortureResult.Undecided(number, unknown, target.keep()));
+          new TortureResult.NotLinearizable(number, history, illegal, target.keep());
+      case Verdict.Unknown unknown -> new TortureResult.Undecided(number, unknown, target.keep());
     };
   }
 
@@ -252,10 +231,10 @@ public final class Torture {
   }
 
   private void requireServed(CounterLoad load) throws InterruptedException {
-    if (!load.awaitAcknowledged(ACKNOWLEDGED_MIN, RECOVERY_TIME_MAX)) {
+    if (!load.awaitAcknowledged(ACKNOWLEDGED_MIN, Nemesis.RECOVERY_TIME_MAX)) {
       throw ClusterException.negative(
           "the cluster did not accept commands within "
-              + RECOVERY_TIME_MAX.toSeconds()
+              + Nemesis.RECOVERY_TIME_MAX.toSeconds()
               + "s: "
               + view(),
           "");
@@ -269,11 +248,14 @@ public final class Torture {
   }
 
   private boolean nodesAgree() throws InterruptedException {
-    return target.awaitAgreement(RECOVERY_TIME_MAX, () -> unexpectedEnd.get() != null);
+    return target.awaitAgreement(Nemesis.RECOVERY_TIME_MAX, () -> unexpectedEnd.get() != null);
   }
 
   private String disagreement() {
-    return "the nodes did not agree within " + RECOVERY_TIME_MAX.toSeconds() + "s: " + view();
+    return "the nodes did not agree within "
+        + Nemesis.RECOVERY_TIME_MAX.toSeconds()
+        + "s: "
+        + view();
   }
 
   /// The states of all nodes, in one line.

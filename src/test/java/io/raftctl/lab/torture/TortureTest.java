@@ -12,6 +12,7 @@ import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.nemesis.Fault;
 import io.raftctl.lab.torture.nemesis.Nemesis;
+import io.raftctl.lab.torture.workload.Recorder;
 import io.raftctl.lab.torture.workload.Workload;
 import io.raftctl.raft.role.NodeRole;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class TortureTest {
-  private static final Evidence EVIDENCE = Evidence.in(Path.of("/evidence"));
+  private static final Evidence EVIDENCE = new Evidence(Path.of("/evidence"), "data is kept");
 
   /// Three voters and the learner 4, which never agree.
   ///
@@ -126,6 +127,7 @@ class TortureTest {
     TorturePlan plan =
         new TorturePlan(
             OptionalInt.of(1), null, List.of(Fault.PARTITION), Workload.REGISTER, 1, 100);
-    return Torture.run(target, plan, new RunClock(), new ResponseTimeline(), null);
+    return new Torture(plan, target, new Recorder(new RunClock(), new ResponseTimeline()), null)
+        .run();
   }
 }

@@ -2,11 +2,11 @@ package io.raftctl.lab.torture.count;
 
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
-import io.raftctl.lab.torture.chart.RunClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A client that counts a key of its own up by one, with many commands in flight.
@@ -14,15 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Each reply must be a new number. After a lost command, a number occurs twice or the final value
 /// is too small. A command that is applied twice takes two numbers, and a reordered command gets a
 /// number that is too small.
-public final class Counter implements AutoCloseable {
+final class Counter implements AutoCloseable {
   /// The most commands in flight. It limits the commands that wait while the cluster is not
   /// available.
   private static final int UNDER_WAY_MAX = 64;
 
   private final String key;
   private final StreamClient client;
-  private final RunClock clock;
-  private final OnAcknowledged onAcknowledged;
 
   /// The outcomes of all commands in the order of their submission; null while a command is in
   /// flight. Guarded by this.
@@ -30,17 +28,9 @@ public final class Counter implements AutoCloseable {
 
   private int underWay; // Guarded by this.
 
-  /// Receives each acknowledged command. It must not block.
-  interface OnAcknowledged {
-    /// @param call when the command was submitted, by the run's clock
-    void acknowledged(long call, Outcome.Done done);
-  }
-
-  Counter(String key, StreamClient client, RunClock clock, OnAcknowledged onAcknowledged) {
+  Counter(String key, StreamClient client) {
     this.key = key;
     this.client = client;
-    this.clock = clock;
-    this.onAcknowledged = onAcknowledged;
   }
 
   String key() {
@@ -48,7 +38,9 @@ public final class Counter implements AutoCloseable {
   }
 
   /// Sends the next command, unless too many are in flight.
-  void count() {
+  ///
+  /// @param onAcknowledged receives the reply, if there is one. It must not block
+  void count(Consumer<Outcome.Done> onAcknowledged) {
     int place;
     synchronized (this) {
       if (underWay == UNDER_WAY_MAX) {
@@ -59,18 +51,18 @@ public final class Counter implements AutoCloseable {
       outcomes.add(null);
     }
     byte[] command = ("incr " + key).getBytes(StandardCharsets.UTF_8);
-    long call = clock.now();
-    client.submit(command, outcome -> answered(place, call, outcome));
+
+    client.submit(command, outcome -> answered(place, outcome, onAcknowledged));
   }
 
-  private void answered(int place, long call, Outcome outcome) {
+  private void answered(int place, Outcome outcome, Consumer<Outcome.Done> onAcknowledged) {
     synchronized (this) {
       outcomes.set(place, outcome);
       underWay--;
       notifyAll();
     }
     if (outcome instanceof Outcome.Done done) {
-      onAcknowledged.acknowledged(call, done);
+      onAcknowledged.accept(done);
     }
   }
 

@@ -9,6 +9,7 @@ import io.raftctl.client.ReadReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -32,10 +33,10 @@ public final class CounterChecker {
 
   /// @param nodes the nodes' client addresses by id
   public CounterChecker(SortedMap<String, String> nodes, Endpoints endpoints) {
-    nodes.forEach(
-        (id, address) ->
-            this.nodes.put(
-                id, client(Endpoints.parse(address, "torture").with(endpoints.credentials()))));
+    for (Map.Entry<String, String> node : nodes.entrySet()) {
+      Endpoints one = Endpoints.parse(node.getValue(), "torture").with(endpoints.credentials());
+      this.nodes.put(node.getKey(), client(one));
+    }
     this.client = client(endpoints);
   }
 
@@ -50,11 +51,7 @@ public final class CounterChecker {
 
   /// Finds the outcomes of all commands of a counter. A command that has not been applied by now is
   /// cancelled, so that the value is final once the nodes agree again.
-  public void resolve(Counter counter) throws InterruptedException {
-    resolve(counter.key(), counter.finish());
-  }
-
-  void resolve(String key, List<Outcome> outcomes) {
+  public void resolve(String key, List<Outcome> outcomes) {
     CounterVerdict verdict = new CounterVerdict(key);
     verdicts.add(verdict);
     long acknowledged = 0;

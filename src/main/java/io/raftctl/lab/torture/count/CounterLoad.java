@@ -4,13 +4,14 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.lab.torture.chart.ResponseTimeline;
-import io.raftctl.lab.torture.chart.RunClock;
 import io.raftctl.lab.torture.chart.Span;
+import io.raftctl.lab.torture.workload.Recorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -26,8 +27,7 @@ public final class CounterLoad implements AutoCloseable {
   private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
 
   private final List<Counter> counters = new ArrayList<>();
-  private final RunClock clock;
-  private final ResponseTimeline timeline;
+  private final Recorder recorder;
   private final long nanosBetween;
   private final Thread pacer = new Thread(this::pace, "load");
   private final AtomicLong acknowledged = new AtomicLong();
@@ -36,17 +36,15 @@ public final class CounterLoad implements AutoCloseable {
   private volatile boolean stopped;
 
   /// @param prefix of the counters' keys
-  public CounterLoad(
-      Endpoints endpoints, String prefix, int rate, RunClock clock, ResponseTimeline timeline) {
-    this.clock = clock;
-    this.timeline = timeline;
-    long now = clock.now();
+  public CounterLoad(Endpoints endpoints, String prefix, int rate, Recorder recorder) {
+    this.recorder = recorder;
+    long now = recorder.now();
     this.acknowledgedNanos = new AtomicLong(now);
     this.longestGap = new AtomicReference<>(new Span(now, now));
     this.nanosBetween = 1_000_000_000L / Math.max(1, rate);
     for (int i = 1; i <= SESSIONS; i++) {
       StreamClient client = new StreamClient(endpoints, i % 2 == 0 ? TIMEOUT : SHORT_TIMEOUT);
-      counters.add(new Counter(prefix + i, client, clock, this::onAcknowledged));
+      counters.add(new Counter(prefix + i, client));
     }
     pacer.setDaemon(true);
     pacer.start();
@@ -63,14 +61,15 @@ public final class CounterLoad implements AutoCloseable {
     return Objects.requireNonNull(longestGap.get());
   }
 
-  /// Stops sending, and returns when every command has an outcome.
-  public List<Counter> finish() throws InterruptedException {
+  /// Stops sending, waits until every command has an outcome, and returns the outcomes by key.
+  public Map<String, List<Outcome>> finish() throws InterruptedException {
     stopped = true;
     pacer.join();
+    Map<String, List<Outcome>> outcomes = new TreeMap<>();
     for (Counter counter : counters) {
-      counter.finish();
+      outcomes.put(counter.key(), counter.finish());
     }
-    return counters;
+    return outcomes;
   }
 
   @Override
@@ -82,15 +81,16 @@ public final class CounterLoad implements AutoCloseable {
   /// Late commands are not sent in a burst after a pause, since the rate must stay steady.
   private void pace() {
     for (int turn = 0; !stopped; turn = (turn + 1) % counters.size()) {
-      counters.get(turn).count();
+      long call = recorder.now();
+      counters.get(turn).count(done -> onAcknowledged(call, done));
       LockSupport.parkNanos(nanosBetween);
     }
   }
 
   private void onAcknowledged(long call, Outcome.Done done) {
     acknowledged.incrementAndGet();
-    long now = clock.now();
-    timeline.acknowledged(call, now, done.term());
+    long now = recorder.now();
+    recorder.answered(call, done.term());
     Span gap = new Span(acknowledgedNanos.getAndSet(now), now);
     longestGap.accumulateAndGet(
         gap, (one, other) -> one.length().compareTo(other.length()) >= 0 ? one : other);

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 /// Injects disk faults that need a restart of the node: failed syncs and flipped bits.
 record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random random) {
-  private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
+
   private static final Duration FAILURE_TIME_MAX = Duration.ofSeconds(10);
   private static final int SYNCS_MAX = 50;
   private static final int FLIPS_MAX = 8;
@@ -100,7 +100,7 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
   }
 
   private int stopAndFlip(NodeProcess node) {
-    cluster.stop(node, RECOVERY_TIME_MAX);
+    cluster.stop(node, Nemesis.RECOVERY_TIME_MAX);
     int flips = 1 + random.nextInt(FLIPS_MAX);
     try {
       return BitFlips.flip(node.description().data(), flips, random);
@@ -111,9 +111,9 @@ record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random 
 
   private static void await(String otherwise, BooleanSupplier condition)
       throws InterruptedException {
-    if (!Polling.until(RECOVERY_TIME_MAX, condition)) {
+    if (!Polling.until(Nemesis.RECOVERY_TIME_MAX, condition)) {
       throw ClusterException.negative(
-          "within " + RECOVERY_TIME_MAX.toSeconds() + "s " + otherwise, "");
+          "within " + Nemesis.RECOVERY_TIME_MAX.toSeconds() + "s " + otherwise, "");
     }
   }
 }

@@ -6,30 +6,47 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /// The faults that a round can inject.
+///
+/// A new fault needs a constant here, a line in the help of `torture`, and a case in
+/// [ProcessNemesis] if it needs the processes, otherwise in [RequestNemesis].
 public enum Fault {
   /// Kills processes and starts them again.
-  KILL("process killed", "processes killed"),
+  KILL(Access.PROCESSES, "process killed", "processes killed"),
   /// Suspends processes for a while. Their connections stay open.
-  PAUSE("process paused", "processes paused"),
+  PAUSE(Access.PROCESSES, "process paused", "processes paused"),
   /// Blocks links for a while.
-  PARTITION("message dropped", "messages dropped"),
+  PARTITION(Access.CLIENT_PORTS, "message dropped", "messages dropped"),
   /// Makes disks slow, full or faulty, or flips bits in files.
   DISK(
+      Access.OPERATOR_PORTS,
       "sync slowed or failed, write refused or bit flipped",
       "syncs slowed or failed, writes refused or bits flipped"),
   /// Makes clocks jump, or run at a wrong speed.
-  CLOCK("wrong clock reading", "wrong clock readings"),
+  CLOCK(Access.OPERATOR_PORTS, "wrong clock reading", "wrong clock readings"),
   /// Restarts every node, one after the other.
-  RESTART("process restarted", "processes restarted"),
+  RESTART(Access.PROCESSES, "process restarted", "processes restarted"),
   /// Replaces a node, dead or alive, by a new one.
-  MEMBERSHIP("member replaced", "members replaced");
+  MEMBERSHIP(Access.PROCESSES, "member replaced", "members replaced");
 
+  /// The least access to the nodes with which a fault can be injected.
+  public enum Access {
+    CLIENT_PORTS,
+    OPERATOR_PORTS,
+    PROCESSES
+  }
+
+  private final Access access;
   private final String effect;
   private final String effects;
 
-  Fault(String effect, String effects) {
+  Fault(Access access, String effect, String effects) {
+    this.access = access;
     this.effect = effect;
     this.effects = effects;
+  }
+
+  public boolean needs(Access wanted) {
+    return access == wanted;
   }
 
   /// The fault's name on the command line.

@@ -21,11 +21,11 @@ import java.util.function.ToLongFunction;
 /// Injects disk and clock faults into nodes that keep running.
 ///
 /// @param machines the clients for machine faults, by node id
-/// @param key for the writes that fill the disk
-record MachineNemesis(
+/// @param prefix of the key for the writes that fill the disk
+public record MachineNemesis(
     Function<String, MachineFaultsClient> machines,
     Endpoints endpoints,
-    String key,
+    String prefix,
     TargetNodes targets,
     Gate gate,
     Random random) {
@@ -54,7 +54,7 @@ record MachineNemesis(
         inject(those, MachineFaultsClient::fillDisk, FaultEffects::writesRefused);
     ClusterClient client = new ClusterClient(endpoints, Duration.ofSeconds(5));
     for (int i = 0; i < FILLERS; i++) {
-      var _ = client.submit("put " + key + " " + FILLER); // May fail.
+      var _ = client.submit("put " + prefix + "filler " + FILLER); // May fail.
     }
     return end(those, "filled the disk of " + names(those), refused);
   }

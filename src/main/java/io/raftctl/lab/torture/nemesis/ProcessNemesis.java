@@ -11,30 +11,26 @@ import io.raftctl.lab.cluster.process.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Injects faults into a local cluster, whose processes it can kill and start. The random source
 /// draws the nodes and the details.
 public final class ProcessNemesis implements Nemesis {
-  private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(30);
 
   private final LocalCluster cluster;
   private final AdminClient client;
   private final Random random;
   private final TargetNodes targets;
   private final Gate gate;
-  private final LinkNemesis links;
+  private final RequestNemesis requests;
   private final MachineNemesis machines;
   private final DiskNemesis disks;
   private final Duration recoveryMax;
 
   /// @param prefix of the keys that it may write
-  public ProcessNemesis(
-      LocalCluster cluster, Endpoints endpoints, String prefix, Gate gate, Random random) {
-    this(cluster, endpoints, prefix, gate, random, RECOVERY_TIME_MAX);
-  }
-
   /// @param recoveryMax the time in which a node must stop, serve again or become a voter
-  ProcessNemesis(
+  public ProcessNemesis(
       LocalCluster cluster,
       Endpoints endpoints,
       String prefix,
@@ -47,16 +43,10 @@ public final class ProcessNemesis implements Nemesis {
     this.gate = gate;
     this.random = random;
     this.targets = new TargetNodes(cluster::ids, cluster::observe, random);
-    this.links =
-        new LinkNemesis(
-            new RepeatedLinks(cluster.links(), Repeater.USUAL),
-            cluster::ids,
-            targets,
-            gate,
-            random);
     this.machines =
-        new MachineNemesis(
-            id -> node(id).machine(), endpoints, prefix + "filler", targets, gate, random);
+        new MachineNemesis(id -> node(id).machine(), endpoints, prefix, targets, gate, random);
+    RepeatedLinks links = new RepeatedLinks(cluster.links(), Repeater.USUAL);
+    this.requests = new RequestNemesis(links, cluster::ids, machines, targets, gate);
     this.disks = new DiskNemesis(cluster, targets, gate, random);
   }
 
@@ -64,12 +54,11 @@ public final class ProcessNemesis implements Nemesis {
   public Injection inject(Fault fault) throws InterruptedException {
     return switch (fault) {
       case KILL -> kill();
-      case PAUSE -> pause();
-      case PARTITION -> links.partition();
+      case PAUSE -> halt("paused", targets.minority(), NodeProcess::pause, NodeProcess::resume);
       case DISK -> disk();
-      case CLOCK -> machines.clock();
       case RESTART -> restart();
       case MEMBERSHIP -> replace();
+      default -> requests.inject(fault);
     };
   }
 
@@ -84,28 +73,25 @@ public final class ProcessNemesis implements Nemesis {
   /// Kills a minority, or sometimes all nodes, as in a power failure.
   private Injection kill() throws InterruptedException {
     List<String> those = random.nextInt(4) == 0 ? targets.shuffled() : targets.minority();
-    int killed = 0;
-    for (NodeProcess node : nodes(those)) {
-      killed += gate.count(() -> cluster.kill(node) ? 1 : 0);
-    }
-    targets.waitRandomTime();
-    for (NodeProcess node : nodes(those)) {
-      cluster.start(node);
-    }
-    return new Injection("killed " + TargetNodes.names(those), killed);
+    return halt("killed", those, cluster::kill, cluster::start);
   }
 
-  private Injection pause() throws InterruptedException {
-    List<String> those = targets.minority();
-    int paused = 0;
-    for (NodeProcess node : nodes(those)) {
-      paused += gate.count(() -> node.pause() ? 1 : 0);
+  /// Halts processes for a random time.
+  ///
+  /// @param injector returns whether it had an effect
+  private Injection halt(
+      String action,
+      List<String> ids,
+      Predicate<NodeProcess> injector,
+      Consumer<NodeProcess> healer)
+      throws InterruptedException {
+    int halted = 0;
+    for (NodeProcess node : nodes(ids)) {
+      halted += gate.count(() -> injector.test(node) ? 1 : 0);
     }
     targets.waitRandomTime();
-    for (NodeProcess node : nodes(those)) {
-      node.resume();
-    }
-    return new Injection("paused " + TargetNodes.names(those), paused);
+    nodes(ids).forEach(healer);
+    return new Injection(action + " " + TargetNodes.names(ids), halted);
   }
 
   /// Flips bits only if another node has a copy of the data.

@@ -1,6 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Deadline;
 import io.raftctl.client.ClusterClient;
 import java.time.Duration;
 
@@ -16,13 +17,13 @@ public record Repeater(Duration time) {
   ///
   /// @throws ClusterException the last failure, if the time is over or this thread is interrupted
   public void send(Runnable request) {
-    long deadline = System.nanoTime() + time.toNanos();
+    Deadline deadline = Deadline.after(time);
     while (true) {
       try {
         request.run();
         return;
       } catch (ClusterException e) {
-        if (System.nanoTime() >= deadline || !ClusterClient.pause(PAUSE)) {
+        if (deadline.isOver() || !ClusterClient.pause(PAUSE)) {
           throw e;
         }
       }

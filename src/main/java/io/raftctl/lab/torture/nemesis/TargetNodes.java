@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 ///
 /// @param nodes the ids of the nodes that may have faults
 /// @param view observes the cluster
-record TargetNodes(Supplier<List<String>> nodes, Supplier<Observation> view, Random random) {
+public record TargetNodes(Supplier<List<String>> nodes, Supplier<Observation> view, Random random) {
   private static final int DURATION_MILLIS_MIN = 200;
   private static final int DURATION_MILLIS_MAX = 2000;
 

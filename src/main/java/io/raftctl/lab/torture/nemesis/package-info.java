@@ -1,13 +1,10 @@
 /// Faults for real nodes. A `Nemesis` injects a `Fault`, heals it, and counts its effects.
 ///
 /// ```
-/// ProcessNemesis         nodes of a local cluster: kill, pause, restart, replace
-///   ├─> DiskNemesis      failed syncs, flipped bits
-///   ├─> LinkNemesis      blocked links, by RepeatedLinks
-///   └─> MachineNemesis   slow and full disks, wrong clocks
-/// RemoteNemesis          nodes elsewhere
-///   ├─> LinkNemesis      blocked links, by RepeatedLinks
-///   └─> MachineNemesis   slow and full disks, wrong clocks
+/// ProcessNemesis             nodes of a local cluster: kill, pause, restart, replace
+///   ├─> DiskNemesis          failed syncs, flipped bits
+///   └─> RequestNemesis       also remote nodes: blocked links, by RepeatedLinks
+///         └─> MachineNemesis slow and full disks, wrong clocks
 /// ```
 ///
 /// `TargetNodes` draws the nodes and the duration. `Repeater` repeats requests to busy nodes. When

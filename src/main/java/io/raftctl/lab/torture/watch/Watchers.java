@@ -1,5 +1,6 @@
 package io.raftctl.lab.torture.watch;
 
+import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ClusterClient;
@@ -81,12 +82,9 @@ public final class Watchers implements AutoCloseable {
     if (number % 2 == 0) {
       places.add(endpoints);
     } else {
-      endpoints
-          .all()
-          .forEach(
-              node ->
-                  places.add(
-                      Endpoints.parse(node.toString(), "torture").with(endpoints.credentials())));
+      for (Address node : endpoints.all()) {
+        places.add(new Endpoints(List.of(node), "torture").with(endpoints.credentials()));
+      }
       Collections.rotate(places, number / 2);
     }
     KeyRange keys = ranges.get(number % ranges.size());

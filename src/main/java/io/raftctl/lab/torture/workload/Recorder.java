@@ -4,26 +4,37 @@ import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.History.FaultPeriod;
 import io.raftctl.lab.linearizability.History.TimeUnit;
 import io.raftctl.lab.linearizability.Operation;
+import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Records the operations of all clients and the faults, by one clock. Any thread may call.
+/// Records the operations of all clients, their latencies and the faults, by one clock. Any thread
+/// may call.
 public final class Recorder {
   private final RunClock clock;
+  private final ResponseTimeline timeline;
   private final AtomicInteger clients = new AtomicInteger();
   private final AtomicInteger values = new AtomicInteger();
   private final List<Operation> operations = new ArrayList<>(); // Guarded by this.
   private final List<FaultPeriod> faults = new ArrayList<>(); // Guarded by this.
 
-  public Recorder(RunClock clock) {
+  public Recorder(RunClock clock, ResponseTimeline timeline) {
     this.clock = clock;
+    this.timeline = timeline;
   }
 
-  long now() {
+  public long now() {
     return clock.now();
+  }
+
+  /// Records the latency of a command or a read whose answer arrives now.
+  ///
+  /// @param term of the leader that answered
+  public void answered(long call, long term) {
+    timeline.acknowledged(call, now(), term);
   }
 
   /// Returns an unused client number.

@@ -10,7 +10,6 @@ import io.raftctl.lab.linearizability.Operation;
 import io.raftctl.lab.linearizability.Operation.Function;
 import io.raftctl.lab.linearizability.Operation.Result;
 import io.raftctl.lab.linearizability.Value;
-import io.raftctl.lab.torture.chart.ResponseTimeline;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ final class RecordingClient implements AutoCloseable {
 
   private final Endpoints endpoints;
   private final Recorder recorder;
-  private final ResponseTimeline timeline;
+
   private final StreamClient client;
   private String number;
 
@@ -70,11 +69,10 @@ final class RecordingClient implements AutoCloseable {
   }
 
   /// @param timeout the timeout of a command
-  RecordingClient(
-      Endpoints endpoints, Recorder recorder, ResponseTimeline timeline, Duration timeout) {
+  RecordingClient(Endpoints endpoints, Recorder recorder, Duration timeout) {
     this.endpoints = endpoints;
     this.recorder = recorder;
-    this.timeline = timeline;
+
     this.client = new StreamClient(endpoints, timeout);
     this.number = recorder.newClient();
   }
@@ -192,7 +190,7 @@ final class RecordingClient implements AutoCloseable {
     }
     Outcome outcome = answer.take(); // The client's timeout bounds the wait.
     if (outcome instanceof Outcome.Done done) {
-      timeline.acknowledged(call, now(), done.term());
+      recorder.answered(call, done.term());
     }
     return outcome;
   }

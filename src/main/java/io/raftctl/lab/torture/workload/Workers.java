@@ -5,7 +5,6 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.lab.linearizability.Operation.Function;
 import io.raftctl.lab.linearizability.Operation.Result;
 import io.raftctl.lab.linearizability.Value;
-import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.watch.Watchers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ public final class Workers implements AutoCloseable {
   private Optional<String> brokenByWatch = Optional.empty();
   private final RecordingClient first;
   private final Routine reader;
-  private final List<RecordingClient> clients = new ArrayList<>();
+
   private final List<Routine> routines = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final long nanosBetween;
@@ -58,7 +57,6 @@ public final class Workers implements AutoCloseable {
       int rate,
       Endpoints endpoints,
       Recorder recorder,
-      ResponseTimeline timeline,
       Random random) {
     this.workload = workload;
     this.nanosBetween = 1_000_000_000L * CLIENTS / Math.max(1, rate);
@@ -70,12 +68,12 @@ public final class Workers implements AutoCloseable {
         workload == Workload.WATCH
             ? new Watchers(endpoints, prefix + workload.prefix(), keys.getFirst(), keys.getLast())
             : null;
-    this.first = new RecordingClient(endpoints, recorder, timeline, TIMEOUT);
+    this.first = new RecordingClient(endpoints, recorder, TIMEOUT);
     this.reader = routine(first, new Random(0));
     for (int i = 0; i < CLIENTS; i++) {
       Duration timeout = i % 2 == 0 ? TIMEOUT : SHORT_TIMEOUT;
-      RecordingClient client = new RecordingClient(endpoints, recorder, timeline, timeout);
-      clients.add(client);
+      RecordingClient client = new RecordingClient(endpoints, recorder, timeout);
+
       routines.add(routine(client, new Random(random.nextLong())));
     }
   }
@@ -177,23 +175,21 @@ public final class Workers implements AutoCloseable {
   /// @throws ClusterException if an object cannot be read
   public void readBack() throws InterruptedException {
     for (String key : keys) {
-      if (!isAnswered(key)) {
-        throw ClusterException.negative(
-            "the cluster did not answer a read of " + key, "see 'raftctl status'");
-      }
+      readBack(key);
     }
     if (watchers != null) {
       brokenByWatch = watchers.violation();
     }
   }
 
-  private boolean isAnswered(String key) throws InterruptedException {
+  private void readBack(String key) throws InterruptedException {
     for (int i = 0; i < TRIES; i++) {
       if (reader.readObject(key)) {
-        return true;
+        return;
       }
     }
-    return false;
+    throw ClusterException.negative(
+        "the cluster did not answer a read of " + key, "see 'raftctl status'");
   }
 
   /// A violation that a client found, and that the history alone would not show.
@@ -213,7 +209,7 @@ public final class Workers implements AutoCloseable {
   public void close() {
     stopped = true;
     threads.forEach(Thread::interrupt);
-    clients.forEach(RecordingClient::close);
+    routines.forEach(routine -> routine.client.close());
     first.close();
     if (watchers != null) {
       watchers.close();

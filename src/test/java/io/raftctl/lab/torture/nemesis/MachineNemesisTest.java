@@ -63,7 +63,7 @@ class MachineNemesisTest {
     return new MachineNemesis(
         id -> new MachineFaultsClient(id, address, ClientCredentials.NONE),
         Endpoints.parse(address, "the test"),
-        "filler",
+        "",
         targets,
         new Gate(),
         shortest);

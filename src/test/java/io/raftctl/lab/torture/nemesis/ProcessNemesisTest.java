@@ -52,6 +52,11 @@ class ProcessNemesisTest {
     return new ClusterDirectory(folder.resolve("demo"));
   }
 
+  private static Nemesis nemesis(LocalCluster cluster, Endpoints endpoints, Gate gate, long seed) {
+    return new ProcessNemesis(
+        cluster, endpoints, "", gate, new Random(seed), Nemesis.RECOVERY_TIME_MAX);
+  }
+
   /// The cluster refuses a removed node for good. Its data stay.
   @Test
   void newNodeGetsNoIdOfARemovedOne() throws Exception {
@@ -63,7 +68,7 @@ class ProcessNemesisTest {
         LocalCluster cluster = start()) {
       Files.createDirectory(directory().data("4"));
       Endpoints endpoints = Endpoints.parse(leader.endpoint().toString(), "the test");
-      Nemesis nemesis = new ProcessNemesis(cluster, endpoints, "", new Gate(), new Random(1));
+      Nemesis nemesis = nemesis(cluster, endpoints, new Gate(), 1);
       assertThat(nemesis.inject(Fault.MEMBERSHIP).words()).endsWith(" by 5");
       assertThat(cluster.ids()).hasSize(3).contains("5").doesNotContain("4");
     }
@@ -86,7 +91,7 @@ class ProcessNemesisTest {
         ports.add(ScriptedNode.start(socket, script));
       }
       Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
-      Nemesis nemesis = new ProcessNemesis(cluster, endpoints, "", new Gate(), new Random(1));
+      Nemesis nemesis = nemesis(cluster, endpoints, new Gate(), 1);
       assertThat(nemesis.inject(Fault.PARTITION).words()).startsWith("cut ");
       assertThat(asked).containsExactly("POST /v1/block", "POST /v1/unblock");
     } finally {
@@ -135,7 +140,7 @@ class ProcessNemesisTest {
       Endpoints endpoints = Endpoints.parse(String.join(",", cluster.endpoints()), "the test");
       for (Fault fault : Fault.values()) {
         for (long seed : SEEDS) {
-          Nemesis nemesis = new ProcessNemesis(cluster, endpoints, "", gate, new Random(seed));
+          Nemesis nemesis = nemesis(cluster, endpoints, gate, seed);
           assertThatExceptionOfType(ClusterException.class)
               .as(fault + " with seed " + seed)
               .isThrownBy(() -> nemesis.inject(fault))

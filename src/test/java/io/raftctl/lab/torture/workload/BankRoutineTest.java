@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BankRoutineTest {
   private static final int TURNS = 20;
 
-  private final Recorder recorder = new Recorder(new RunClock());
+  private final Recorder recorder = new Recorder(new RunClock(), new ResponseTimeline());
   private TestServer server;
   private RecordingClient client;
   private BankRoutine bank;
@@ -35,8 +35,7 @@ class BankRoutineTest {
     server = TestServer.single();
     Address node = new Address("127.0.0.1", server.address().port());
     Endpoints endpoints = new Endpoints(List.of(node), "-e");
-    client =
-        new RecordingClient(endpoints, recorder, new ResponseTimeline(), Duration.ofSeconds(30));
+    client = new RecordingClient(endpoints, recorder, Duration.ofSeconds(30));
     bank = new BankRoutine(client, List.of("bank1"), new Random(1));
   }
 

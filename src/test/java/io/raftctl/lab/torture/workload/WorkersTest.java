@@ -40,7 +40,7 @@ class WorkersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
-  private final Recorder recorder = new Recorder(new RunClock());
+  private final Recorder recorder = new Recorder(new RunClock(), new ResponseTimeline());
   private NodeServer server;
   private Endpoints endpoints;
   private ClusterClient others;
@@ -58,8 +58,7 @@ class WorkersTest {
   }
 
   private Workers workers(Workload workload) {
-    return new Workers(
-        workload, PREFIX, 1_000, endpoints, recorder, new ResponseTimeline(), new Random(1));
+    return new Workers(workload, PREFIX, 1_000, endpoints, recorder, new Random(1));
   }
 
   private List<String> keysInTheStore() {
@@ -127,8 +126,9 @@ class WorkersTest {
   /// The clients have no timeline, so each of them fails at its first answer.
   @Test
   void failedClientIsReported() throws Exception {
+    Recorder broken = new Recorder(new RunClock(), null);
     try (Workers workers =
-        new Workers(Workload.REGISTER, PREFIX, 1_000, endpoints, recorder, null, new Random(1))) {
+        new Workers(Workload.REGISTER, PREFIX, 1_000, endpoints, broken, new Random(1))) {
       workers.start();
       Await.until("a client has failed", () -> workers.broken().isPresent());
       assertThat(workers.broken().orElseThrow())
@@ -138,8 +138,7 @@ class WorkersTest {
 
   @Test
   void missingObjectIsRecorded() throws Exception {
-    try (RecordingClient client =
-        new RecordingClient(endpoints, recorder, new ResponseTimeline(), TIMEOUT)) {
+    try (RecordingClient client = new RecordingClient(endpoints, recorder, TIMEOUT)) {
       Routine appends = new AppendRoutine(client, List.of("list"), new Random(1));
       Routine locks = new LockRoutine(client, List.of("lock"), new Random(1));
       for (int i = 0; i < 10; i++) {
@@ -155,8 +154,7 @@ class WorkersTest {
 
   @Test
   void casOfAMissingKeyIsARead() throws Exception {
-    try (RecordingClient client =
-        new RecordingClient(endpoints, recorder, new ResponseTimeline(), TIMEOUT)) {
+    try (RecordingClient client = new RecordingClient(endpoints, recorder, TIMEOUT)) {
       assertThat(client.cas("nowhere", "1", "2").missing()).isTrue();
       others.submit("put somewhere 3");
       assertThat(client.cas("somewhere", "1", "2").missing()).isFalse();

@@ -8,14 +8,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The faults of remote nodes.
-class RemoteNemesisTest {
+class RequestNemesisTest {
   @Test
   void allPossibleFaultsAreTheDefault() {
-    assertThat(RemoteNemesis.choose(null, false)).containsExactly(Fault.PARTITION);
-    assertThat(RemoteNemesis.choose(null, true))
+    assertThat(RequestNemesis.choose(null, false)).containsExactly(Fault.PARTITION);
+    assertThat(RequestNemesis.choose(null, true))
         .containsExactly(Fault.PARTITION, Fault.DISK, Fault.CLOCK);
-    assertThat(RemoteNemesis.choose("block", true)).containsExactly(Fault.PARTITION);
-    assertThat(RemoteNemesis.choose("clock,partition", true))
+    assertThat(RequestNemesis.choose("block", true)).containsExactly(Fault.PARTITION);
+    assertThat(RequestNemesis.choose("clock,partition", true))
         .containsExactly(Fault.CLOCK, Fault.PARTITION);
   }
 
@@ -23,7 +23,7 @@ class RemoteNemesisTest {
   @ValueSource(strings = {"kill", "pause", "restart", "membership", "partition,kill", "replace"})
   void faultsOfProcessesAreRefused(String words) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> RemoteNemesis.choose(words, true))
+        .isThrownBy(() -> RequestNemesis.choose(words, true))
         .withMessageContaining("it needs processes on this machine")
         .withMessageEndingWith("choose from partition, disk, clock");
   }
@@ -32,7 +32,7 @@ class RemoteNemesisTest {
   @ValueSource(strings = {"disk", "clock"})
   void diskAndClockFaultsNeedOperatorPorts(String word) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> RemoteNemesis.choose(word, false))
+        .isThrownBy(() -> RequestNemesis.choose(word, false))
         .withMessageStartingWith("--nemesis " + word + " is not possible with -e: ")
         .withMessageContaining("--operators")
         .withMessageEndingWith("choose from partition");
