@@ -145,7 +145,7 @@ public final class CheckCommand extends Subcommand {
 
   /// Refuses a file without operations: it may be incomplete or have another format, so it must not
   /// pass as linearizable.
-  private History history(String text, String name) throws HistoryException {
+  private History history(String text, String name) {
     if (!text.isBlank()) {
       History history = format(text).read(text);
       if (!history.operations().isEmpty()) {
@@ -155,7 +155,7 @@ public final class CheckCommand extends Subcommand {
     throw ClusterException.local(name + " has no operations", "check the file's name and --format");
   }
 
-  private HistoryFormat format(String text) throws HistoryException {
+  private HistoryFormat format(String text) {
     String word = format.getValue();
     if (word == null) {
       return HistoryFormat.of(text);

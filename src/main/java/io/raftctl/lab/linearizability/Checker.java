@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,19 +20,12 @@ import java.util.function.BooleanSupplier;
 
 /// Checks a history, one object at a time on each thread. Every object gets a short time first, and
 /// a longer one in each further round, so that a hard object does not delay the others.
-public final class Checker {
+///
+/// @param threads the number of objects that are checked at the same time
+/// @param bytesMax the memory limit of all searches together
+public record Checker(int threads, long bytesMax) {
   private static final long FIRST_STEPS = 1 << 17;
   private static final int STEPS_GROWTH = 8;
-
-  private final int threads;
-  private final long bytesMax;
-
-  /// @param threads the number of objects that are checked at the same time
-  /// @param bytesMax the memory limit of all searches together
-  public Checker(int threads, long bytesMax) {
-    this.threads = threads;
-    this.bytesMax = bytesMax;
-  }
 
   /// Checks the operations on each key.
   ///
@@ -88,24 +82,22 @@ public final class Checker {
       throws InterruptedException {
     // An object that is checked alone gets all of the memory.
     long wordsMax = bytesMax / Long.BYTES / Math.min(threads, byKey.size());
-    List<Future<Verdict>> running = new ArrayList<>();
+    BooleanSupplier over = () -> Thread.currentThread().isInterrupted() || limit.isOver();
+    List<Callable<Verdict>> searches = new ArrayList<>();
+    for (String key : byKey.keySet()) {
+      Search<?> search = new Search<>(model, byKey.get(key), wordsMax, over);
+      searches.add(() -> limit.noteVerdict(search.run(key, stepsMax)));
+    }
     try (ExecutorService executor =
         Executors.newFixedThreadPool(threads, Thread.ofPlatform().name("check-", 1).factory())) {
-      byKey.forEach(
-          (key, of) ->
-              running.add(
-                  executor.submit(
-                      () -> limit.noteVerdict(check(model, wordsMax, key, of, stepsMax, limit)))));
-      try {
-        List<Verdict> verdicts = new ArrayList<>();
-        for (Future<Verdict> verdict : running) {
-          verdicts.add(get(verdict));
-        }
-        return verdicts;
-      } catch (InterruptedException e) {
-        executor.shutdownNow(); // Interrupts the searches. The executor waits for their end.
-        throw e;
+      List<Verdict> verdicts = new ArrayList<>();
+      // An interrupt is passed on to the searches. The executor waits for their end.
+      for (Future<Verdict> verdict : executor.invokeAll(searches)) {
+        verdicts.add(verdict.get());
       }
+      return verdicts;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
     }
   }
 
@@ -132,30 +124,6 @@ public final class Checker {
 
     boolean isOver() {
       return System.nanoTime() - begin > nanosMax.get() || expired.getAsBoolean();
-    }
-  }
-
-  private <S> Verdict check(
-      Model<S> model,
-      long wordsMax,
-      String key,
-      List<Operation> operations,
-      long stepsMax,
-      TimeLimit limit) {
-    BooleanSupplier over = () -> Thread.currentThread().isInterrupted() || limit.isOver();
-    Verdict exhausted = new Unknown(key, Resource.MEMORY); // Created while there is memory.
-    try {
-      return new Search<>(model, operations, wordsMax, over).run(key, stepsMax);
-    } catch (OutOfMemoryError e) {
-      return exhausted;
-    }
-  }
-
-  private static Verdict get(Future<Verdict> verdict) throws InterruptedException {
-    try {
-      return verdict.get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
     }
   }
 

@@ -43,6 +43,15 @@ public record Value(@Nullable String text, @Nullable List<Value> list) {
     return list == null ? List.of() : list;
   }
 
+  /// The whole number of 64 bits that an `incr` can add or answer; null for any other value.
+  public @Nullable Long number() {
+    try {
+      return text == null || text.startsWith("+") ? null : Long.valueOf(text);
+    } catch (NumberFormatException e) {
+      return null;
+    }
+  }
+
   @Override
   public String toString() {
     if (isAbsent()) {

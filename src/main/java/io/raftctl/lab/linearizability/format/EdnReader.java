@@ -41,7 +41,7 @@ final class EdnReader {
   /// Skips spaces and comments up to the next form or closing bracket.
   ///
   /// @return false at the end of the text
-  boolean hasNext() throws HistoryException {
+  boolean hasNext() {
     return hasNext(0);
   }
 
@@ -71,11 +71,11 @@ final class EdnReader {
   }
 
   /// Reads a form.
-  EdnForm next() throws HistoryException {
+  EdnForm next() {
     return next(0);
   }
 
-  private boolean hasNext(int depth) throws HistoryException {
+  private boolean hasNext(int depth) {
     while (at < text.length()) {
       char next = text.charAt(at);
       if (next == ';' || text.startsWith("#!", at)) {
@@ -93,7 +93,7 @@ final class EdnReader {
     return false;
   }
 
-  private EdnForm next(int depth) throws HistoryException {
+  private EdnForm next(int depth) {
     if (depth > DEPTH_MAX) {
       throw new HistoryException(line(), "values are nested more than " + DEPTH_MAX + " deep");
     }
@@ -119,7 +119,7 @@ final class EdnReader {
     };
   }
 
-  private List<EdnForm> until(char end, int depth, int begin) throws HistoryException {
+  private List<EdnForm> until(char end, int depth, int begin) {
     List<EdnForm> forms = new ArrayList<>();
     while (hasNext(depth)) {
       if (skip(end)) {
@@ -131,8 +131,7 @@ final class EdnReader {
   }
 
   /// @param namespace is added to keys without one; null adds none
-  private EdnForm map(List<EdnForm> forms, @Nullable String namespace, int begin)
-      throws HistoryException {
+  private EdnForm map(List<EdnForm> forms, @Nullable String namespace, int begin) {
     if (forms.size() % 2 != 0) {
       throw notEdn(begin, "a map has a key without a value");
     }
@@ -157,13 +156,13 @@ final class EdnReader {
     return name.contains("/") ? key : new Atom(kind, namespace + "/" + name);
   }
 
-  private EdnForm afterMetadata(int depth) throws HistoryException {
+  private EdnForm afterMetadata(int depth) {
     var _ = next(depth + 1); // The metadata is ignored.
     return next(depth + 1);
   }
 
   /// Reads a form that begins with `#`.
-  private EdnForm dispatched(int depth, int begin) throws HistoryException {
+  private EdnForm dispatched(int depth, int begin) {
     char second = at < text.length() ? text.charAt(at) : ' ';
     if (skip('{')) {
       return new Members(new HashSet<>(until('}', depth, begin)));
@@ -196,7 +195,7 @@ final class EdnReader {
     return new Tagged("#" + tag, next(depth + 1));
   }
 
-  private EdnForm symbolicNumber(String token) throws HistoryException {
+  private EdnForm symbolicNumber(String token) {
     return switch (token) {
       case "#Inf", "#-Inf", "#NaN" -> new Atom(Kind.FRACTION, "#" + token);
       default -> throw notEdn("unknown number #" + token);
@@ -213,7 +212,7 @@ final class EdnReader {
     return text.substring(begin, at);
   }
 
-  private EdnForm atom(String token) throws HistoryException {
+  private EdnForm atom(String token) {
     char first = token.charAt(0);
     if (first == ':') {
       String name = token.replaceFirst("^::?", "");
@@ -237,7 +236,7 @@ final class EdnReader {
     };
   }
 
-  private EdnForm character() throws HistoryException {
+  private EdnForm character() {
     if (at == text.length()) {
       throw notEdn("the text ends where a character is expected");
     }
@@ -266,7 +265,7 @@ final class EdnReader {
     return new Atom(Kind.CHARACTER, known);
   }
 
-  private String regex(int begin) throws HistoryException {
+  private String regex(int begin) {
     int from = at;
     for (; at < text.length(); at++) {
       if (text.charAt(at) == '"') {
@@ -278,7 +277,7 @@ final class EdnReader {
     throw notEdn(begin, "a regular expression is not closed");
   }
 
-  private String string(int begin) throws HistoryException {
+  private String string(int begin) {
     StringBuilder string = new StringBuilder();
     while (at < text.length()) {
       char next = text.charAt(at++);
@@ -294,7 +293,7 @@ final class EdnReader {
     throw notEdn(begin, "a string is not closed");
   }
 
-  private String escaped() throws HistoryException {
+  private String escaped() {
     char letter = at < text.length() ? text.charAt(at) : ' ';
     at++;
     String known =

@@ -38,7 +38,7 @@ public enum HistoryFormat {
   /// Jepsen's log is recognized by any of its lines.
   ///
   /// @throws HistoryException if no format fits
-  public static HistoryFormat of(String text) throws HistoryException {
+  public static HistoryFormat of(String text) {
     if (JsonLines.isArray(text)) {
       return RAFTCTL;
     }
@@ -62,7 +62,7 @@ public enum HistoryFormat {
   }
 
   /// Reads a whole history.
-  public History read(String text) throws HistoryException {
+  public History read(String text) {
     return switch (this) {
       case RAFTCTL -> JsonLines.read(text);
       case JEPSEN_EDN, KNOSSOS -> JepsenMaps.read(text);

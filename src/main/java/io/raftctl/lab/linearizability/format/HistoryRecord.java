@@ -42,7 +42,7 @@ record HistoryRecord(int number, JsonObject object) {
           Map.entry("end", "return"),
           Map.entry("ret", "return"));
 
-  static HistoryRecord of(String line, int number) throws HistoryException {
+  static HistoryRecord of(String line, int number) {
     requireShallow(line, number);
     try {
       // Numbers stay as they are written: two different numbers may be equal as doubles.
@@ -58,7 +58,7 @@ record HistoryRecord(int number, JsonObject object) {
     }
   }
 
-  private static void requireShallow(String line, int number) throws HistoryException {
+  private static void requireShallow(String line, int number) {
     int depth = 0;
     boolean quoted = false;
     for (int i = 0; i < line.length(); i++) {
@@ -75,8 +75,7 @@ record HistoryRecord(int number, JsonObject object) {
     }
   }
 
-  private static void requireUnique(JsonReader reader, int number)
-      throws HistoryException, JsonParserException {
+  private static void requireUnique(JsonReader reader, int number) throws JsonParserException {
     switch (reader.current()) {
       case OBJECT -> {
         Set<String> fields = new HashSet<>();
@@ -103,7 +102,7 @@ record HistoryRecord(int number, JsonObject object) {
     return object.get(field) != null;
   }
 
-  void requireKnown(List<String> fields) throws HistoryException {
+  void requireKnown(List<String> fields) {
     for (String field : object.keySet()) {
       if (!fields.contains(field)) {
         String meant =
@@ -136,7 +135,7 @@ record HistoryRecord(int number, JsonObject object) {
   }
 
   /// A string, or a number as it is written.
-  String text(String field) throws HistoryException {
+  String text(String field) {
     Object text = object.get(field);
     if (text instanceof String || text instanceof Number) {
       return text.toString();
@@ -144,7 +143,7 @@ record HistoryRecord(int number, JsonObject object) {
     throw error(field + " must be a string or a number, not " + shown(text));
   }
 
-  boolean isFalse(String field) throws HistoryException {
+  boolean isFalse(String field) {
     if (has(field) && !(object.get(field) instanceof Boolean)) {
       throw error(field + " must be true or false, not " + shown(object.get(field)));
     }
@@ -152,7 +151,7 @@ record HistoryRecord(int number, JsonObject object) {
   }
 
   /// A time, or [Operation#OPEN] if the field is missing or null.
-  long time(String field) throws HistoryException {
+  long time(String field) {
     Object time = object.get(field);
     if (time == null) {
       return Operation.OPEN;

@@ -31,7 +31,7 @@ record JepsenEvent(
   private static final List<String> TRANSACTIONS = List.of("txn", "transaction");
 
   /// @throws HistoryException if Jepsen has no such type
-  static Type type(@Nullable EdnForm form, int line) throws HistoryException {
+  static Type type(@Nullable EdnForm form, int line) {
     String word = form == null ? "" : form.text();
     for (Type type : Type.values()) {
       if (type.name().toLowerCase(Locale.ROOT).equals(word)) {
@@ -45,7 +45,7 @@ record JepsenEvent(
   }
 
   /// @throws HistoryException if the function is unknown, or not supported in histories of Jepsen
-  static Function function(@Nullable EdnForm form, int line) throws HistoryException {
+  static Function function(@Nullable EdnForm form, int line) {
     String word = form == null ? "" : form.text();
     if (TRANSACTIONS.contains(word)) {
       throw new HistoryException(
@@ -65,7 +65,7 @@ record JepsenEvent(
   /// Whether a process is a client, not the nemesis.
   ///
   /// @throws HistoryException if it is neither
-  static boolean isClient(EdnForm process, int line) throws HistoryException {
+  static boolean isClient(EdnForm process, int line) {
     if (process.is(Kind.INTEGER)) {
       return true;
     }

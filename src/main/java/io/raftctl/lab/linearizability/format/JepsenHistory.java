@@ -4,11 +4,17 @@ import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.History.TimeUnit;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /// Collects the events of a Jepsen history in the order of the file, from maps or from lines of a
 /// log.
 final class JepsenHistory {
+  static final EdnForm PROCESS = EdnForm.keyword("process");
+  static final EdnForm TYPE = EdnForm.keyword("type");
+  static final EdnForm FUNCTION = EdnForm.keyword("f");
+  static final EdnForm VALUE = EdnForm.keyword("value");
+  private static final EdnForm KEY = EdnForm.keyword("key");
+
   /// An action of the nemesis.
   private record NemesisLine(String what, int line, int number) {}
 
@@ -20,23 +26,20 @@ final class JepsenHistory {
   /// Whether each event has a line of its own.
   private boolean separateLines = true;
 
-  /// Adds the next map or line.
+  /// Adds the next map, or the parts of a line as a map.
   ///
   /// @param foundOtherValue whether a failed `cas` is known to have found another value
   /// @throws HistoryException if an event has an unknown form
-  void add(
-      int line,
-      @Nullable EdnForm process,
-      @Nullable EdnForm type,
-      @Nullable EdnForm function,
-      @Nullable EdnForm key,
-      @Nullable EdnForm value,
-      boolean foundOtherValue)
-      throws HistoryException {
+  void add(int line, Map<EdnForm, EdnForm> map, boolean foundOtherValue) {
+    EdnForm process = map.get(PROCESS);
+    EdnForm function = map.get(FUNCTION);
+    if (process == null) {
+      throw new HistoryException(line, ":process is missing");
+    }
     number++;
     separateLines &= line > lastLine;
     lastLine = line;
-    if (process == null || !JepsenEvent.isClient(process, line)) {
+    if (!JepsenEvent.isClient(process, line)) {
       actions.add(new NemesisLine(function == null ? "" : function.text(), line, number));
       return;
     }
@@ -45,10 +48,10 @@ final class JepsenHistory {
             line,
             number,
             process.text(),
-            JepsenEvent.type(type, line),
+            JepsenEvent.type(map.get(TYPE), line),
             JepsenEvent.function(function, line),
-            key,
-            value,
+            map.get(KEY),
+            map.get(VALUE),
             foundOtherValue);
     JepsenValues.requireKnown(event);
     events.add(event);
@@ -56,7 +59,7 @@ final class JepsenHistory {
 
   /// Builds the history. Times are line numbers, which a reader can look up. If maps share a line,
   /// times are the numbers of the maps instead, since line numbers would not tell their order.
-  History history() throws HistoryException {
+  History history() {
     Pairing pairing = new Pairing(JepsenKeys.of(events));
     for (JepsenEvent event : events) {
       pairing.add(event, separateLines ? event.line() : event.number());

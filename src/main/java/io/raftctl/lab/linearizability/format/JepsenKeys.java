@@ -15,7 +15,7 @@ enum JepsenKeys {
 
   /// @throws HistoryException if only some events have a key, or if a pair may be either a list or
   ///   a key with its value
-  static JepsenKeys of(List<JepsenEvent> events) throws HistoryException {
+  static JepsenKeys of(List<JepsenEvent> events) {
     List<JepsenEvent> counting = events.stream().filter(JepsenEvent::counts).toList();
     JepsenEvent without = first(counting, it -> it.key() == null);
     if (first(counting, it -> it.key() != null) != null) {

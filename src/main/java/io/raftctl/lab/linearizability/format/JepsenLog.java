@@ -1,10 +1,12 @@
 package io.raftctl.lab.linearizability.format;
 
 import io.raftctl.lab.linearizability.History;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Reads Jepsen's log and the `history.txt` next to it. A line has a process, type, function and
 /// value, and perhaps an error, which is ignored. In a log the logger's name stands before them,
@@ -29,7 +31,7 @@ final class JepsenLog {
     return text.lines().anyMatch(line -> LINE.matcher(line).matches());
   }
 
-  static History read(String text) throws HistoryException {
+  static History read(String text) {
     JepsenHistory history = new JepsenHistory();
     List<String> lines = text.lines().toList();
     for (int number = 1; number <= lines.size(); number++) {
@@ -41,26 +43,19 @@ final class JepsenLog {
     return history.history();
   }
 
-  private static void add(JepsenHistory history, Matcher line, int number) throws HistoryException {
+  private static void add(JepsenHistory history, Matcher line, int number) {
     String type = line.group("type");
-    String value = line.group("value");
+    String process = line.group("process");
+    String value = Objects.requireNonNullElse(line.group("value"), "");
     boolean counts = type.equals(":invoke") || type.equals(":ok");
-    history.add(
-        number,
-        form(line.group("process"), number),
-        form(type, number),
-        form(line.group("function"), number),
-        null,
-        counts && !line.group("process").startsWith(":") ? form(value, number) : null,
-        line.group("old") != null && value != null && TWO_VALUES.matcher(value).matches());
-  }
-
-  /// The first form of a text; null if there is none.
-  private static @Nullable EdnForm form(@Nullable String text, int line) throws HistoryException {
-    if (text == null) {
-      return null;
+    Map<EdnForm, EdnForm> map = new HashMap<>();
+    map.put(JepsenHistory.PROCESS, new EdnReader(process, number).next());
+    map.put(JepsenHistory.TYPE, new EdnReader(type, number).next());
+    map.put(JepsenHistory.FUNCTION, new EdnReader(line.group("function"), number).next());
+    EdnReader values = new EdnReader(value, number);
+    if (counts && !process.startsWith(":") && values.hasNext()) {
+      map.put(JepsenHistory.VALUE, values.next());
     }
-    EdnReader reader = new EdnReader(text, line);
-    return reader.hasNext() ? reader.next() : null;
+    history.add(number, map, line.group("old") != null && TWO_VALUES.matcher(value).matches());
   }
 }

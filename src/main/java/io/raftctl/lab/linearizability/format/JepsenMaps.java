@@ -10,18 +10,13 @@ import java.util.Map;
 /// Reads histories of Jepsen and Knossos in EDN: maps with `:process`, `:type`, `:f`, `:value` and
 /// perhaps `:key`, one after the other or in a vector or list. Other keys are ignored.
 final class JepsenMaps {
-  private static final EdnForm PROCESS = EdnForm.keyword("process");
-  private static final EdnForm TYPE = EdnForm.keyword("type");
-  private static final EdnForm FUNCTION = EdnForm.keyword("f");
-  private static final EdnForm KEY = EdnForm.keyword("key");
-  private static final EdnForm VALUE = EdnForm.keyword("value");
 
   /// The longest text of a form in an error message.
   private static final int BRIEF = 60;
 
   private JepsenMaps() {}
 
-  static History read(String text) throws HistoryException {
+  static History read(String text) {
     EdnReader reader = new EdnReader(text, 1);
     JepsenHistory history = new JepsenHistory();
     Deque<Character> ends = new ArrayDeque<>();
@@ -44,22 +39,12 @@ final class JepsenMaps {
   }
 
   /// Jepsen writes an operation as a record: the name of its class as a tag, and the map.
-  private static void add(JepsenHistory history, EdnForm form, int line) throws HistoryException {
+  private static void add(JepsenHistory history, EdnForm form, int line) {
     EdnForm untagged = form instanceof Tagged(String _, EdnForm inner) ? inner : form;
     if (!(untagged instanceof Entries(Map<EdnForm, EdnForm> map))) {
       throw new HistoryException(line, "an operation must be a map, not " + brief(form));
     }
-    if (!map.containsKey(PROCESS)) {
-      throw new HistoryException(line, ":process is missing");
-    }
-    history.add(
-        line,
-        map.get(PROCESS),
-        map.get(TYPE),
-        map.get(FUNCTION),
-        map.get(KEY),
-        map.get(VALUE),
-        false);
+    history.add(line, map, false);
   }
 
   private static String brief(EdnForm form) {

@@ -14,7 +14,7 @@ final class JepsenValues {
   private JepsenValues() {}
 
   /// Refuses transactions, reads of several registers, and versioned registers.
-  static void requireKnown(JepsenEvent event) throws HistoryException {
+  static void requireKnown(JepsenEvent event) {
     EdnForm value = event.value();
     if (value == null || !event.counts()) {
       return;
@@ -83,7 +83,7 @@ final class JepsenValues {
   }
 
   /// Refuses a value that the function cannot take.
-  static void require(Function function, Value value, int line) throws HistoryException {
+  static void require(Function function, Value value, int line) {
     if (value.isAbsent()) {
       throw new HistoryException(line, ":value is missing; a " + function.word() + " needs one");
     }

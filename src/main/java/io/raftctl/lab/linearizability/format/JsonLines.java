@@ -45,7 +45,7 @@ final class JsonLines {
     return ARRAY.matcher(text).lookingAt();
   }
 
-  static History read(String text) throws HistoryException {
+  static History read(String text) {
     if (isArray(text)) {
       throw new HistoryException(
           "the file is a JSON array; write one object per line, as 'jq -c .[]' does");
@@ -60,7 +60,7 @@ final class JsonLines {
     return history.history();
   }
 
-  private void add(HistoryRecord line) throws HistoryException {
+  private void add(HistoryRecord line) {
     if (line.has("fault")) {
       line.requireKnown(FAULT);
       faults.add(fault(line));
@@ -87,7 +87,7 @@ final class JsonLines {
     }
   }
 
-  private History history() throws HistoryException {
+  private History history() {
     if (keyed > 0 && keyless > 0) {
       throw new HistoryException(
           keyless,
@@ -107,7 +107,7 @@ final class JsonLines {
     return new History(operations, faults, TimeUnit.NANOS);
   }
 
-  private static FaultPeriod fault(HistoryRecord line) throws HistoryException {
+  private static FaultPeriod fault(HistoryRecord line) {
     long begin = line.time("begin");
     if (begin == Operation.OPEN) {
       throw line.error("begin is missing; give it in nanoseconds");
@@ -119,7 +119,7 @@ final class JsonLines {
     return new FaultPeriod(line.text("fault"), begin, end);
   }
 
-  private static Operation operation(HistoryRecord line) throws HistoryException {
+  private static Operation operation(HistoryRecord line) {
     String word = line.has("f") ? line.text("f") : "";
     Function function = OperationNames.function(word);
     if (function == null) {
@@ -162,7 +162,7 @@ final class JsonLines {
   }
 
   /// Reads the argument of an operation.
-  private static Value in(HistoryRecord line, Function function) throws HistoryException {
+  private static Value in(HistoryRecord line, Function function) {
     Value in = line.value("in");
     String word = function.word();
     boolean empty = in.isAbsent() || in.isNil() || in.equals(Value.of(""));
@@ -175,7 +175,7 @@ final class JsonLines {
     if (function == Function.CAS && in.items().size() != 2) {
       throw line.error("the in of a cas must be [old, new]");
     }
-    if (function == Function.INCR && !in.isAbsent() && !in.isNil() && !OperationNames.isWhole(in)) {
+    if (function == Function.INCR && !in.isAbsent() && !in.isNil() && in.number() == null) {
       throw line.error("the in of an incr must be a whole number of 64 bits, not " + in);
     }
     if (in.isAbsent() && (function == Function.PUT || function == Function.APPEND)) {
@@ -198,12 +198,11 @@ final class JsonLines {
   }
 
   /// The part of a successful answer that tells the object's state.
-  private static Value answer(HistoryRecord line, Function function, Value in, Value out)
-      throws HistoryException {
+  private static Value answer(HistoryRecord line, Function function, Value in, Value out) {
     return switch (function) {
       case GET, DEQUEUE -> out;
       case INCR -> {
-        if (!out.isAbsent() && !OperationNames.isWhole(out)) {
+        if (!out.isAbsent() && out.number() == null) {
           throw line.error("the out of an incr must be a whole number of 64 bits, not " + out);
         }
         yield out;

@@ -33,23 +33,12 @@ final class OperationNames {
   }
 
   /// Refuses to enqueue nil: dequeuing it would look like a dequeue from an empty queue.
-  static void requireForQueue(Function function, Value in, int line) throws HistoryException {
+  static void requireForQueue(Function function, Value in, int line) {
     if (function == Function.ENQUEUE && (in.isNil() || in.isAbsent())) {
       throw new HistoryException(
           line,
           "an enqueue of null cannot be checked, since an empty queue also answers null; write a"
               + " string, such as \"null\"");
-    }
-  }
-
-  /// Whether an `incr` can add or answer the value: a whole number of 64 bits.
-  static boolean isWhole(Value value) {
-    String text = value.toString();
-    try {
-      var _ = Long.parseLong(text);
-      return !text.startsWith("+");
-    } catch (NumberFormatException e) {
-      return false;
     }
   }
 }

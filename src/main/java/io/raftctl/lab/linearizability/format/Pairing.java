@@ -34,7 +34,7 @@ final class Pairing {
     this.keys = keys;
   }
 
-  void add(JepsenEvent event, long moment) throws HistoryException {
+  void add(JepsenEvent event, long moment) {
     EdnForm form = event.counts() ? keys.value(event) : null;
     if (form != null) {
       boolean hasOldAndNew = event.function() == Function.CAS && !form.items().isEmpty();
@@ -77,8 +77,7 @@ final class Pairing {
     }
   }
 
-  private void complete(Invocation invocation, JepsenEvent event, long moment)
-      throws HistoryException {
+  private void complete(Invocation invocation, JepsenEvent event, long moment) {
     Value value = value(event);
     if (!keys.key(event).equals(invocation.key)) {
       throw new HistoryException(
@@ -100,8 +99,7 @@ final class Pairing {
 
   /// Refuses an `:ok` that lacks the value of its invocation, or adds a version to it. Any other
   /// value replaces that of the invocation.
-  private static void requirePlainValue(Invocation invocation, Value value, int line)
-      throws HistoryException {
+  private static void requirePlainValue(Invocation invocation, Value value, int line) {
     Value invoked = invocation.value;
     if (invoked.isNil() || invoked.isAbsent()) {
       return;
@@ -117,7 +115,7 @@ final class Pairing {
     }
   }
 
-  private Value value(JepsenEvent event) throws HistoryException {
+  private Value value(JepsenEvent event) {
     EdnForm value = keys.value(event);
     return value == null ? Value.ABSENT : value.value();
   }
@@ -137,7 +135,7 @@ final class Pairing {
   }
 
   /// Returns all operations, in the order of their calls.
-  List<Operation> operations() throws HistoryException {
+  List<Operation> operations() {
     lost.addAll(open.values());
     for (Invocation it : lost) {
       if (OperationNames.takesValue(it.event.function())) {

@@ -16,21 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The value of one key, with `get`, `put`, `cas`, `incr`, and `append` to a text. If there is no
 /// value, a `get` may answer nil or an empty text.
-final class KeyValueModel implements Model<Value> {
-  /// Whether the object has `append`.
-  private final boolean appends;
-
-  private final Value initial;
-
-  KeyValueModel(boolean appends, Value initial) {
-    this.appends = appends;
-    this.initial = initial;
-  }
-
-  @Override
-  public Value initial() {
-    return initial;
-  }
+///
+/// @param appends whether the object has `append`
+record KeyValueModel(boolean appends, Value initial) implements Model<Value> {
 
   @Override
   public @Nullable Value step(Value state, Operation operation) {
@@ -70,20 +58,16 @@ final class KeyValueModel implements Model<Value> {
 
   /// @return null if the state is not a number, or the sum needs more than 64 bits
   private static @Nullable Value sum(Value state, Value by) {
-    try {
-      long added = by.isAbsent() || by.isNil() ? 1 : number(by);
-      return Value.of(Long.toString(Math.addExact(state.isNil() ? 0 : number(state), added)));
-    } catch (NumberFormatException | ArithmeticException e) {
+    Long before = state.isNil() ? Long.valueOf(0) : state.number();
+    Long added = by.isAbsent() || by.isNil() ? Long.valueOf(1) : by.number();
+    if (before == null || added == null) {
       return null;
     }
-  }
-
-  private static long number(Value value) {
-    String text = value.toString();
-    if (text.startsWith("+")) {
-      throw new NumberFormatException(text);
+    try {
+      return Value.of(Long.toString(Math.addExact(before, added)));
+    } catch (ArithmeticException e) {
+      return null;
     }
-    return Long.parseLong(text);
   }
 
   @Override

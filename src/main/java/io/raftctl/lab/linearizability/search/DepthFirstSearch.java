@@ -58,15 +58,15 @@ final class DepthFirstSearch<S> {
   private int furthestReturn = -1;
   private long steps;
 
-  /// @param deadEnds null to search without lookahead
+  /// @param lookahead whether to turn back at [DeadEnds]
   DepthFirstSearch(
       Model<S> model,
       OperationTimeline timeline,
-      @Nullable DeadEnds<S> deadEnds,
+      boolean lookahead,
       long wordsMax,
       BooleanSupplier expired) {
     this.model = model;
-    this.deadEnds = deadEnds;
+    this.deadEnds = lookahead ? new DeadEnds<>(model, timeline) : null;
     this.expired = expired;
     this.order = new Order<>(model, timeline);
     this.visited = new ConfigurationSet(wordsMax);

@@ -23,7 +23,11 @@ import java.util.function.BooleanSupplier;
 /// return or at a later one, and all longer prefixes are illegal too.
 ///
 /// @param <S> the states of the object
-public final class Search<S> {
+/// @param operations on one object
+/// @param wordsMax the memory for visited states, in words of eight bytes
+/// @param expired whether the time is up; asked now and then
+public record Search<S>(
+    Model<S> model, List<Operation> operations, long wordsMax, BooleanSupplier expired) {
   /// Each search for a smaller prefix takes at most this many times the steps of the first search,
   /// or [#PREFIX_STEPS_MIN] if that is more.
   private static final int PREFIX_EFFORT = 4;
@@ -33,30 +37,24 @@ public final class Search<S> {
   /// The step limit of the search for an illegal answer before an impossible one.
   private static final long EARLIER_STEPS_MAX = 1 << 18;
 
-  private final Model<S> model;
-  private final List<Operation> operations;
-  private final long wordsMax;
-  private final BooleanSupplier expired;
+  /// Searches to the end, or gives up after `stepsMax` steps.
+  public Verdict run(String key, long stepsMax) {
+    Verdict exhausted = new Unknown(key, Resource.MEMORY); // Created while there is memory.
+    try {
+      return verdict(key, stepsMax);
+    } catch (OutOfMemoryError e) {
+      return exhausted;
+    }
+  }
 
-  /// @param operations on one object
-  /// @param wordsMax the memory for visited states, in words of eight bytes
-  /// @param expired whether the time is up; asked now and then
-  public Search(
-      Model<S> model, List<Operation> operations, long wordsMax, BooleanSupplier expired) {
-    this.model = model;
-    this.operations =
+  private Verdict verdict(String key, long stepsMax) {
+    List<Operation> effective =
         operations.stream()
             .filter(it -> it.result() != Result.FAILED)
             .sorted(Comparator.comparingLong(Operation::call))
             .toList();
-    this.wordsMax = wordsMax;
-    this.expired = expired;
-  }
-
-  /// Searches to the end, or gives up after `stepsMax` steps.
-  public Verdict run(String key, long stepsMax) {
-    OperationTimeline whole = new OperationTimeline(operations);
-    Operation impossible = model.findImpossible(operations);
+    OperationTimeline whole = new OperationTimeline(effective);
+    Operation impossible = model.findImpossible(effective);
     if (impossible != null) {
       return illegal(key, whole.upTo(whole.endOf(impossible)));
     }
@@ -73,13 +71,9 @@ public final class Search<S> {
   private record Ended(End end, int furthestReturn, long steps) {}
 
   private Ended ended(OperationTimeline timeline, boolean lookahead, long stepsMax) {
-    DepthFirstSearch<S> search = search(timeline, lookahead);
+    DepthFirstSearch<S> search =
+        new DepthFirstSearch<>(model, timeline, lookahead, wordsMax, expired);
     return new Ended(search.run(stepsMax), search.furthestReturn(), search.steps());
-  }
-
-  private DepthFirstSearch<S> search(OperationTimeline timeline, boolean lookahead) {
-    DeadEnds<S> deadEnds = lookahead ? new DeadEnds<>(model, timeline) : null;
-    return new DepthFirstSearch<>(model, timeline, deadEnds, wordsMax, expired);
   }
 
   /// Handles a prefix whose last answer is impossible. An earlier answer may be illegal too.
@@ -133,7 +127,8 @@ public final class Search<S> {
   private List<Attempt> attempts(OperationTimeline prefix, long steps) {
     long stepsMax = Math.max(PREFIX_STEPS_MIN, steps);
     int furthest = ended(prefix, false, stepsMax).furthestReturn;
-    return search(prefix, false).attemptsAt(furthest, stepsMax);
+    return new DepthFirstSearch<>(model, prefix, false, wordsMax, expired)
+        .attemptsAt(furthest, stepsMax);
   }
 
   private static Illegal illegal(String key, OperationTimeline prefix, List<Attempt> attempts) {
