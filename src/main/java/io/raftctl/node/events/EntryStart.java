@@ -1,6 +1,7 @@
 package io.raftctl.node.events;
 
 import io.raftctl.raft.Entry;
+import io.raftctl.raft.members.ConfigurationFormat;
 import java.util.Arrays;
 
 /// The kind of an entry and the beginning of its data, which [EntryText] turns into text. An event
@@ -22,6 +23,11 @@ public record EntryStart(Entry.Kind kind, byte[] data, boolean whole) implements
 
   @Override
   public EntryText inWords() {
-    return EntryText.of(this);
+    return switch (kind) {
+      case NO_OP -> new EntryText(false, "no-op");
+      case CONFIGURATION ->
+          ConfigurationFormat.isJoint(data) ? EntryText.JOINT : EntryText.CONFIGURATION;
+      case COMMAND -> EntryText.ofCommand(this);
+    };
   }
 }

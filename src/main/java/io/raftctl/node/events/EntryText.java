@@ -1,7 +1,6 @@
 package io.raftctl.node.events;
 
 import io.raftctl.node.CommandEnvelope;
-import io.raftctl.raft.members.ConfigurationFormat;
 import io.raftctl.store.ReadableText;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.RequestFormat;
@@ -15,15 +14,7 @@ public record EntryText(boolean command, String text) implements EntryContent {
   static final EntryText CONFIGURATION = new EntryText(false, "configuration");
   static final EntryText JOINT = new EntryText(false, "joint configuration");
 
-  static EntryText of(EntryStart entry) {
-    return switch (entry.kind()) {
-      case NO_OP -> new EntryText(false, "no-op");
-      case CONFIGURATION -> ConfigurationFormat.isJoint(entry.data()) ? JOINT : CONFIGURATION;
-      case COMMAND -> ofCommand(entry);
-    };
-  }
-
-  private static EntryText ofCommand(EntryStart entry) {
+  static EntryText ofCommand(EntryStart entry) {
     if (CommandEnvelope.changesAccess(entry.data())) {
       return new EntryText(false, "change of tokens or users");
     }

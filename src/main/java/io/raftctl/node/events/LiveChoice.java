@@ -4,12 +4,13 @@ import io.raftctl.node.events.NodeState.Timeout;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /// Chooses the events of a real node: all votes, and as many other ones as a person can follow.
 ///
 /// On a quiet node a viewer gets everything. A busy node reports a few messages, entries and states
 /// a second, and so costs little. A recording gets few heartbeats, which are most events of an idle
-/// node.
+/// node. Without readers nothing is chosen.
 final class LiveChoice implements EventChoice {
   private static final int MESSAGES_MAX = 20;
 
@@ -18,6 +19,7 @@ final class LiveChoice implements EventChoice {
 
   private static final long BUSY_MICROS = 1_000_000;
 
+  private final BooleanSupplier hasReaders;
   private final RateLimit states = new RateLimit(25, 12);
   private final RateLimit fewStates = new RateLimit(3, 1);
   private final Sample entries = new Sample();
@@ -33,6 +35,10 @@ final class LiveChoice implements EventChoice {
     final Sample others = new Sample();
   }
 
+  LiveChoice(BooleanSupplier hasReaders) {
+    this.hasReaders = hasReaders;
+  }
+
   /// @param isViewed whether people follow the events now; if not, the events are only recorded
   void setViewed(boolean isViewed) {
     this.isViewed = isViewed;
@@ -44,12 +50,14 @@ final class LiveChoice implements EventChoice {
 
   @Override
   public boolean takesIndexes(long nowMicros) {
-    return (nowMicros < busyUntilMicros ? fewStates : states).allows(nowMicros);
+    RateLimit limit = nowMicros < busyUntilMicros ? fewStates : states;
+    return hasReaders.getAsBoolean() && limit.allows(nowMicros);
   }
 
   @Override
   public boolean takesTimeout(long nowMicros, Timeout reported) {
-    return reportsFew(nowMicros) ? isEnding(reported, nowMicros) : states.allows(nowMicros);
+    return hasReaders.getAsBoolean()
+        && (reportsFew(nowMicros) ? isEnding(reported, nowMicros) : states.allows(nowMicros));
   }
 
   /// Whether a reader would soon see the last reported timeout expire, although it was restarted.
@@ -60,14 +68,14 @@ final class LiveChoice implements EventChoice {
 
   @Override
   public boolean takesEntry(long nowMicros, long index) {
-    return takes(entries, nowMicros, index);
+    return hasReaders.getAsBoolean() && takes(entries, nowMicros, index);
   }
 
   /// Whether to report that a message is sent, or has arrived.
   ///
   /// @param peer the other node
   boolean takesMessage(long nowMicros, Message message, NodeId peer) {
-    MessageSummary summary = MessageSummary.of(message, null);
+    MessageSummary summary = hasReaders.getAsBoolean() ? MessageSummary.of(message, null) : null;
     if (summary == null) {
       return false;
     }

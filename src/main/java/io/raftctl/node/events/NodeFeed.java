@@ -3,7 +3,6 @@ package io.raftctl.node.events;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.events.Event.ProcessChange;
 import io.raftctl.node.events.EventRing.Numbered;
-import io.raftctl.node.events.NodeState.Timeout;
 import io.raftctl.raft.Input;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
@@ -57,7 +56,7 @@ public final class NodeFeed {
   // These fields belong to the thread of the loop.
   private final NodeEvents events;
   private final RateLimit limit = new RateLimit(EVENTS_PER_SECOND_MAX, EVENTS_PER_SECOND_MAX / 2);
-  private final LiveChoice choice = new LiveChoice();
+  private final LiveChoice choice = new LiveChoice(this::hasReaders);
   private final TreeMap<NodeId, MessageSummary> refusals = new TreeMap<>();
   private @Nullable NodeLoop loop;
 
@@ -69,7 +68,7 @@ public final class NodeFeed {
 
   /// Whether the last turn had readers. If not, the commits in this turn may be old, and the last
   /// reported indexes too.
-  private boolean wasWatched;
+  private boolean hadReaders;
 
   /// The number of events that were left out since the last reported one.
   private long leftOut;
@@ -83,10 +82,10 @@ public final class NodeFeed {
   private volatile NodeState state = NodeState.NEW;
 
   /// The number of turns since the start that had readers.
-  private volatile long watchedTurns;
+  private volatile long turnsWithReaders;
 
-  private volatile boolean watched;
-  private volatile long watchedUntilMicros;
+  private volatile boolean hasReaders;
+  private volatile long readersUntilMicros;
   private volatile long viewedUntilMicros;
   private volatile Runnable wake = () -> {};
 
@@ -99,25 +98,7 @@ public final class NodeFeed {
     this.faults = faults;
     this.clockMicros = clockMicros;
     this.programFails = programFails;
-    this.events = new NodeEvents(id, new WatchedOnly(), this::add);
-  }
-
-  /// Chooses nothing while there are no readers.
-  private final class WatchedOnly implements EventChoice {
-    @Override
-    public boolean takesIndexes(long nowMicros) {
-      return watched && choice.takesIndexes(nowMicros);
-    }
-
-    @Override
-    public boolean takesTimeout(long nowMicros, Timeout reported) {
-      return watched && choice.takesTimeout(nowMicros, reported);
-    }
-
-    @Override
-    public boolean takesEntry(long nowMicros, long index) {
-      return watched && choice.takesEntry(nowMicros, index);
-    }
+    this.events = new NodeEvents(id, choice, this::add);
   }
 
   /// The node is about to take its first turn. The thread that starts the node calls this method,
@@ -144,7 +125,7 @@ public final class NodeFeed {
   public void sends(List<Message> messages) {
     for (Message message : messages) {
       if (message instanceof Message.WithChunk part) {
-        if (watched) {
+        if (hasReaders) {
           snapshotParts.add(part);
         }
       } else if (NodeEvents.refuses(message) || isChosen(message, message.to())) {
@@ -159,8 +140,12 @@ public final class NodeFeed {
     }
   }
 
+  private boolean hasReaders() {
+    return hasReaders;
+  }
+
   private boolean isChosen(Message message, NodeId peer) {
-    return watched && choice.takesMessage(turnedMicros, message, peer);
+    return choice.takesMessage(turnedMicros, message, peer);
   }
 
   private void reportSending(Message message) {
@@ -171,7 +156,7 @@ public final class NodeFeed {
   }
 
   /// The node has taken a turn.
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes `watchedTurns`.
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes `turnsWithReaders`.
   public void turned() {
     NodeLoop running = loop;
     if (running == null) {
@@ -189,19 +174,19 @@ public final class NodeFeed {
       links = new LinkSettings(faults.blocked(), faults.links(), members);
       events.links(now, peers(members, faults::cutsTo), peers(members, faults::cutsFrom));
     }
-    boolean isWatched = watched;
+    boolean hasReadersNow = hasReaders;
     events.programFails(programFails.getAsBoolean());
     events.turned(now);
-    wasWatched = isWatched;
-    if (state.unrecorded() == isWatched) {
+    hadReaders = hasReadersNow;
+    if (state.unrecorded() == hasReadersNow) {
       add(new Event(now, id, null, state)); // The first reader has come, or the last one has gone.
     }
-    if (isWatched) {
+    if (hasReadersNow) {
       if (leftOut > 0 && limit.allows(now)) {
         addGap(now);
       }
-      watchedTurns++;
-      watched = now < watchedUntilMicros;
+      turnsWithReaders++;
+      hasReaders = now < readersUntilMicros;
       choice.setViewed(now < viewedUntilMicros);
     }
   }
@@ -216,15 +201,15 @@ public final class NodeFeed {
     // Without a reader in the last turn, these commits may be old. Then only the state is reported.
     Event event =
         marked(
-            reported.what() instanceof Event.Commits && !wasWatched
+            reported.what() instanceof Event.Commits && !hadReaders
                 ? new Event(reported.atMicros(), reported.node(), null, reported.now())
                 : reported,
-            !wasWatched);
+            !hadReaders);
     if (event.now() != null) {
       state = event.now();
     }
     boolean isRare = isRare(event);
-    if (!isRare && !watched) {
+    if (!isRare && !hasReaders) {
       return;
     }
     if (!isRare && !limit.allows(event.atMicros())) {
@@ -286,23 +271,23 @@ public final class NodeFeed {
   /// Reads the events in their order. One thread uses it, and calls [#next] again and again; while
   /// it does, the node reports its events.
   public final class Reader {
-    private final long firstTurn = watchedTurns;
+    private final long firstTurn = turnsWithReaders;
     private final Purpose purpose;
     private long last;
 
     private Reader(Purpose purpose) {
       this.purpose = purpose;
-      keepWatching();
+      keepReporting();
       wake.run();
     }
 
-    private void keepWatching() {
+    private void keepReporting() {
       long until = clockMicros.getAsLong() + LINGER_MICROS;
-      watchedUntilMicros = until;
+      readersUntilMicros = until;
       if (purpose == Purpose.VIEW) {
         viewedUntilMicros = until;
       }
-      watched = true;
+      hasReaders = true;
       if (!links.match(faults)) {
         wake.run(); // An idle node would report the cut links much later.
       }
@@ -310,14 +295,14 @@ public final class NodeFeed {
 
     /// Whether the node has taken a turn since this reader came, so that [#state] is up to date.
     public boolean isCurrent() {
-      return watchedTurns > firstTurn;
+      return turnsWithReaders > firstTurn;
     }
 
     /// The events since the last call. Of the events that were replaced before they could be read,
     /// only rare ones are included, and an [Event.Gap] after them counts the others. The first call
     /// reports no such gap.
     public List<Event> next() {
-      keepWatching();
+      keepReporting();
       List<Numbered> found = recent.after(last);
       List<Event> events = new ArrayList<>();
       long first = found.isEmpty() ? 0 : firstNumber(found.getFirst());

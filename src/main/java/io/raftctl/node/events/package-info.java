@@ -12,7 +12,7 @@
 /// `docs/test/events.md` describes the format. A simulation reports all events, a real node those
 /// that [io.raftctl.node.events.LiveChoice] chooses.
 ///
-/// Imports `raft`, `transport`, `node` and `statemachine`; knows neither HTTP nor HTML.
+/// Imports `raft`, `transport`, `node`, `statemachine` and `store`; knows neither HTTP nor HTML.
 @NullMarked
 package io.raftctl.node.events;
 

@@ -1,6 +1,7 @@
 package io.raftctl.server.live;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Deadline;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.events.EntryStart;
@@ -11,15 +12,21 @@ import io.raftctl.raft.Entry;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntryException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// The events of the node in this process.
-public final class LocalEvents implements EventSource {
+///
+/// @param cutOff whether network packets to and from the other nodes are dropped now
+/// @param clockMicros the clock of the feed
+public record LocalEvents(
+    NodeId id, NodeFeed feed, Node node, BooleanSupplier cutOff, LongSupplier clockMicros)
+    implements EventSource {
   /// The longest wait for a turn of the node's loop, which may be busy with a slow disk.
-  private static final long TURN_MILLIS_MAX = 1000;
+  private static final Duration TURN_TIME_MAX = Duration.ofSeconds(1);
 
   private static final int BATCH_MAX = 500;
 
@@ -30,27 +37,6 @@ public final class LocalEvents implements EventSource {
   /// This many entries fit on a wide screen.
   public static final int ENTRIES_MAX = 25;
 
-  private final NodeId id;
-  private final NodeFeed feed;
-  private final Node node;
-  private final BooleanSupplier cutOff;
-  private final LongSupplier clockMicros;
-
-  /// @param cutOff whether network packets to and from the other nodes are dropped now
-  /// @param clockMicros the clock of the feed
-  public LocalEvents(
-      NodeId id, NodeFeed feed, Node node, BooleanSupplier cutOff, LongSupplier clockMicros) {
-    this.id = id;
-    this.feed = feed;
-    this.node = node;
-    this.cutOff = cutOff;
-    this.clockMicros = clockMicros;
-  }
-
-  NodeId id() {
-    return id;
-  }
-
   boolean isCutOff() {
     return cutOff.getAsBoolean();
   }
@@ -58,8 +44,8 @@ public final class LocalEvents implements EventSource {
   @Override
   public void pass(EventRequest request, EventSink sink) throws IOException, InterruptedException {
     NodeFeed.Reader reader = feed.open(request.purpose());
-    long deadline = System.nanoTime() + TURN_MILLIS_MAX * 1_000_000;
-    while (!reader.isCurrent() && System.nanoTime() < deadline) {
+    Deadline deadline = Deadline.after(TURN_TIME_MAX);
+    while (!reader.isCurrent() && !deadline.isOver()) {
       Thread.sleep(1);
     }
     EventJson format = new EventJson();

@@ -13,7 +13,7 @@ class LiveChoiceTest {
   private static final NodeId TWO = new NodeId("2");
   private static final long SECOND = 1_000_000;
 
-  private final LiveChoice choice = new LiveChoice();
+  private final LiveChoice choice = new LiveChoice(() -> true);
 
   /// Offers 13 heartbeats and some answers to entries in each of ten seconds; returns the number of
   /// chosen heartbeats.

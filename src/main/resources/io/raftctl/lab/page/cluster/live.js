@@ -33,13 +33,13 @@ function listen() {
   });
   stream.onerror = lose;
   // A server that is paused or unreachable does not close the connection.
-  source.watch = setInterval(() => performance.now() - source.heard > 4000 && lose(), 1000);
+  source.silenceCheck = setInterval(() => performance.now() - source.heard > 4000 && lose(), 1000);
 }
 
 /** Ends the stream, and the wait for the next attempt. */
 function disconnect() {
   source.stream?.close();
-  clearInterval(source.watch);
+  clearInterval(source.silenceCheck);
   clearTimeout(source.retry);
 }
 

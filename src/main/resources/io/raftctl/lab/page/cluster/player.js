@@ -78,7 +78,7 @@ function frame(now) {
 }
 
 /** The time that it takes to play the run up to a moment, in microseconds; and the moment that is reached after such a time. */
-const watched = time => (player.rate === 'auto' ? pace.played(time) : time / player.rate);
+const playTime = time => (player.rate === 'auto' ? pace.played(time) : time / player.rate);
 const momentAt = micros => (player.rate === 'auto' ? pace.at(micros) : micros * player.rate);
 
 /** The time that is left to read a caption at 200 words a minute, in microseconds. A chosen element hides the caption. */
@@ -95,7 +95,7 @@ const shownIndex = () => (player.shown?.at === player.time ? run.moments.indexOf
 
 /** Lets so many microseconds of real time pass. "Follow messages" slows down, so that the next event waits for the reader. */
 function advance(micros) {
-  const now = watched(player.time);
+  const now = playTime(player.time);
   if (player.rate !== 'auto') {
     player.time = Math.min(run.end, momentAt(now + micros));
     return;
@@ -103,7 +103,7 @@ function advance(micros) {
   const index = shownIndex() + 1 || after(run.moments, player.time),
     next = run.moments[index],
     end = next?.at ?? run.end,
-    way = watched(end) - now,
+    way = playTime(end) - now,
     takes = Math.max(way, isRepeated(index - 1) ? 0 : unread(run.moments[index - 1]));
   player.read += micros;
   if (micros >= takes) Object.assign(player, {time: end, shown: next, read: 0});

@@ -188,13 +188,13 @@ function glyph(parent, {message, entries, granted}, term) {
 /** Draws messages on their way. Each is visible for at least a fifth of a second. A lost one falls down at the middle of its link. */
 function drawPosts(world, time, size) {
   const seen = new Set(),
-    now = watched(time),
+    now = playTime(time),
     fall = 0.6e6,
     first = after(run.posts, momentAt(now - 2 * fall) - 20 * pace.hop);
   for (let i = first; i < run.posts.length && run.posts[i].at <= time && seen.size < 150; i++) {
     const post = run.posts[i],
-      begin = watched(post.at),
-      end = Math.max(post.end === null ? 0 : watched(post.end), begin + fall / 3);
+      begin = playTime(post.at),
+      end = Math.max(post.end === null ? 0 : playTime(post.end), begin + fall / 3);
     const late = post.lost ? Math.max(0, now - end) / fall : 0;
     if (late > 1 || (!post.lost && now > end) || !stage.places[post.node] || !stage.places[post.to]) continue;
     if (!stage.posts.has(post)) {
