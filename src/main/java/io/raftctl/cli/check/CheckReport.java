@@ -15,7 +15,6 @@ import io.raftctl.lab.linearizability.Verdict.Resource;
 import io.raftctl.lab.linearizability.Verdict.Unknown;
 import io.raftctl.lab.linearizability.model.Models;
 import io.raftctl.lab.page.CounterexamplePage;
-import io.raftctl.lab.page.VerdictPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +91,7 @@ record CheckReport(
 
   /// Prints a verdict without a counterexample.
   private void print(JsonObject json, String text) {
-    if (isPageRequested && write(VerdictPage.html(title(), text))) {
+    if (isPageRequested && write(CounterexamplePage.without(title(), text))) {
       json.put("page", page.toString());
     }
     report.print(text, json);

@@ -80,7 +80,7 @@ public final class ExplainCommand extends Subcommand {
 
   private static ExitCode live(Subject wanted, ClusterClient cluster, Report report) {
     if (wanted instanceof Subject.Request(String id)) {
-      return new LiveRequest(cluster, report).explain(Options.read(() -> RequestId.parse(id)));
+      return new LiveRequest(Options.read(() -> RequestId.parse(id)), cluster, report).explain();
     }
     EventParser parser = new EventParser();
     ExplainedRun run = new ExplainedRun();

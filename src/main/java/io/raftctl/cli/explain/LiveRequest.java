@@ -6,44 +6,46 @@ import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
-import io.raftctl.lab.page.explanation.AboutRequest;
 import io.raftctl.lab.page.explanation.Explanation;
-import io.raftctl.raft.EntryId;
+import io.raftctl.lab.page.explanation.Sentence;
+import io.raftctl.lab.page.explanation.Texts;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 
 /// Explains the outcome of a request to a running cluster. The exit codes are those of `outcome`.
-record LiveRequest(ClusterClient cluster, Report report) {
-  ExitCode explain(RequestId id) {
-    String name = id.toString();
+record LiveRequest(RequestId id, ClusterClient cluster, Report report) {
+  ExitCode explain() {
     return switch (cluster.outcome(id, 0, false)) {
       case RequestStatus.Applied(Done first) -> {
-        EntryId entry = new EntryId(first.term(), first.index());
-        print(AboutRequest.applied(name, entry, first.reply()), "");
+        Map<String, ?> values =
+            Map.of("index", first.index(), "term", first.term(), "reply", first.reply());
+        print(Texts.say("request.applied", values), "");
         yield ExitCode.DONE;
       }
       case RequestStatus.Cancelled(long index, long term) -> {
-        print(AboutRequest.cancelled(name, new EntryId(term, index)), "");
+        print(Texts.say("request.cancelled", Map.of("index", index, "term", term)), "");
         yield ExitCode.NEGATIVE;
       }
       case RequestStatus.NotYetApplied(long asOf) -> {
         print(
-            AboutRequest.open(name, asOf),
-            "To prevent that: raftctl outcome " + name + " --cancel");
+            Texts.say("request.open", Map.of("index", asOf)),
+            "To prevent that: raftctl outcome " + id + " --cancel");
         yield ExitCode.NEGATIVE;
       }
       case RequestStatus.Forgotten _ -> {
         print(
-            AboutRequest.forgotten(name),
-            "With the index from its error message: raftctl outcome " + name + " --since INDEX");
+            Texts.say("request.forgotten"),
+            "With the index from its error message: raftctl outcome " + id + " --since INDEX");
         yield ExitCode.INDETERMINATE;
       }
     };
   }
 
   /// @param advice a command that can help; empty if there is none
-  private void print(Explanation explanation, String advice) {
+  private void print(Sentence outcome, String advice) {
+    Explanation explanation = Explanation.ofRequest(id, List.of(outcome));
     long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     new Printer(report, nowMicros, RunTime::text).print(List.of(explanation), List.of());
     if (!advice.isEmpty() && !report.json()) {

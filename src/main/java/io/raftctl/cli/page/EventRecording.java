@@ -2,6 +2,7 @@ package io.raftctl.cli.page;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Deadline;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.server.live.EventSink;
@@ -97,7 +98,7 @@ public final class EventRecording implements EventSink, KeptEvents {
     thinned += place < thinned ? 1 : 0;
   }
 
-  /// Keeps all events of this period that are still there. Events of the period that was chosen
+  /// Keeps all events of this period that are not dropped yet. Events of the period that was chosen
   /// before may be left out from now on.
   public synchronized void keepWhole(long fromMicros, long toMicros) {
     wholeFromMicros = fromMicros;
@@ -132,26 +133,26 @@ public final class EventRecording implements EventSink, KeptEvents {
     events = left.kept();
   }
 
-  /// Waits until all events before this call are there. The recording must have started.
+  /// Waits until all events before this call have arrived. The recording must have started.
   ///
   /// @param processes the present state of each node's process
-  /// @return whether they are there; false if the wait was too short
+  /// @return false if they have not arrived in time
   public synchronized boolean awaitNow(Map<String, State> processes, Duration atMost)
       throws InterruptedException {
     return await(Objects.requireNonNull(source).nowMicros(), processes, atMost);
   }
 
-  /// Waits until all events up to a time are there.
+  /// Waits until all events up to a time have arrived.
   ///
   /// @param atMicros by the clock of the events
   /// @param processes the state of each node's process then. Events about the end, the pause and
   ///   the start of a process arrive late
-  /// @return whether they are there; false if the wait was too short
+  /// @return false if they have not arrived in time
   synchronized boolean await(long atMicros, Map<String, State> processes, Duration atMost)
       throws InterruptedException {
-    long deadline = System.nanoTime() + atMost.toNanos();
+    Deadline deadline = Deadline.after(atMost);
     while (upToMicros < atMicros || !processes().entrySet().containsAll(processes.entrySet())) {
-      if (System.nanoTime() >= deadline) {
+      if (deadline.isOver()) {
         return false;
       }
       wait(50);
@@ -188,18 +189,15 @@ public final class EventRecording implements EventSink, KeptEvents {
     if (!events.isEmpty()) {
       from = Math.max(from, events.getFirst().atMicros());
     }
-    writeTo(page, from, from);
+    writeTo(page, from);
     return Duration.ofNanos((upToMicros - from) * 1000);
   }
 
   /// Writes the events since a moment to a page. The page begins with the state of each node at
-  /// that moment.
-  ///
-  /// @param startMicros the moment from which the page counts the time
-  public synchronized void writeTo(ClusterPage page, long fromMicros, long startMicros)
-      throws IOException {
+  /// that moment, and counts the time from it.
+  public synchronized void writeTo(ClusterPage page, long fromMicros) throws IOException {
     for (RecordedEvent event : from(fromMicros)) {
-      page.add(since(startMicros, event.json()));
+      page.add(since(fromMicros, event.json()));
     }
   }
 

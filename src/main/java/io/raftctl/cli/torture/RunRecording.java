@@ -90,7 +90,7 @@ final class RunRecording implements AutoCloseable {
     recording.awaitNow(Map.of(), LAST_EVENTS_MAX);
     ClusterPage page = new ClusterPage();
     if (recording.hasLogs()) {
-      recording.writeTo(page, startMicros, startMicros);
+      recording.writeTo(page, startMicros);
     }
     return page;
   }

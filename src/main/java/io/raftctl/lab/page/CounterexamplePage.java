@@ -42,6 +42,12 @@ public final class CounterexamplePage {
     return DataPage.of(PARTS, JsonWriter.string(data), false);
   }
 
+  /// The page of a history without a counterexample. It has only the verdict.
+  public static String without(String title, String verdict) {
+    return DataPage.plain(
+        "<h1>%s</h1>\n<p>%s</p>".formatted(DataPage.escaped(title), DataPage.escaped(verdict)));
+  }
+
   private static <T> JsonArray array(List<T> values, Function<T, JsonObject> toJson) {
     return new JsonArray(values.stream().map(toJson).toList());
   }

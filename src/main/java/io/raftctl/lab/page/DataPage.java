@@ -30,12 +30,12 @@ public final class DataPage {
   static String of(List<String> parts, String json, boolean live) {
     String style = resource("common.css") + joined(parts, ".css");
     String script = resource("common.js") + constants(parts) + joined(parts, ".js");
-    return resource("frame.html")
-        .replace("@POLICY@", policy(style, script, live))
-        .replace("@STYLE@", style)
-        .replace("@BODY@", joined(parts, ".html"))
-        .replace("@SCRIPT@", script)
-        .replace("@JSON@", inScript(json));
+    String body =
+        resource("frame.html")
+            .replace("@BODY@", joined(parts, ".html"))
+            .replace("@SCRIPT@", script)
+            .replace("@JSON@", inScript(json));
+    return document(policy(style, script, live), style, body);
   }
 
   /// A page without a script, in the common style.
@@ -46,7 +46,11 @@ public final class DataPage {
     String policy =
         "default-src 'none'; base-uri 'none'; form-action 'self'; img-src data:; style-src '%s'"
             .formatted(hash(style));
-    return resource("plain.html")
+    return document(policy, style, "<body>\n" + body + "\n</body>\n");
+  }
+
+  private static String document(String policy, String style, String body) {
+    return resource("document.html")
         .replace("@POLICY@", policy)
         .replace("@STYLE@", style)
         .replace("@BODY@", body);

@@ -2,8 +2,7 @@ package io.raftctl.lab.page;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import com.grack.nanojson.JsonParser;
-import com.grack.nanojson.JsonParserException;
+import io.raftctl.api.Json;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.EventParser;
 import java.util.ArrayList;
@@ -31,8 +30,11 @@ public final class RecordedPage {
   public static List<Event> events(String html) {
     Matcher element = DATA.matcher(html);
     int end = element.find() ? html.indexOf('<', element.end()) : -1; // The data have no "<".
-    JsonArray recorded =
-        end < 0 ? null : parse(html.substring(element.end(), end)).getArray("events");
+    JsonObject data = end < 0 ? new JsonObject() : Json.object(html.substring(element.end(), end));
+    if (data == null) {
+      throw new IllegalArgumentException("its events are damaged");
+    }
+    JsonArray recorded = data.getArray("events");
     if (recorded == null) {
       throw new IllegalArgumentException(
           html.contains("<html") && !html.contains("</html>")
@@ -55,13 +57,5 @@ public final class RecordedPage {
   private static long origin(JsonArray recorded) {
     JsonObject first = recorded.getObject(0, new JsonObject());
     return first.getLong("at") > REAL_MICROS_MIN ? first.getLong("at") : 0;
-  }
-
-  private static JsonObject parse(String json) {
-    try {
-      return JsonParser.object().from(json);
-    } catch (JsonParserException | StackOverflowError e) { // The latter if brackets nest deeply.
-      throw new IllegalArgumentException("its events are damaged", e);
-    }
   }
 }

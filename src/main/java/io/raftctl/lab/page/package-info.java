@@ -9,8 +9,8 @@
 /// `RecordedPage` reads the events of a page again, so that `raftctl explain` can explain them with
 /// the package `explanation`.
 ///
-/// Of raftctl, this package imports only `node.events` and `linearizability`. The package
-/// `explanation` also imports `api` and the ids of `raft`.
+/// Of raftctl, this package imports only `api`, `node.events` and `linearizability`. The package
+/// `explanation` also imports the ids and roles of `raft`.
 @NullMarked
 package io.raftctl.lab.page;
 

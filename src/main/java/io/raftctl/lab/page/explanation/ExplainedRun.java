@@ -189,7 +189,7 @@ public final class ExplainedRun implements Consumer<Event> {
     if (sentences.size() == 1) {
       sentences.add(say("request.waiting"));
     }
-    return new Explanation(say("request", Map.of("request", call)).text(), sentences);
+    return Explanation.ofRequest(call, sentences);
   }
 
   public Explanation entry(EntryId entry) {

@@ -49,7 +49,7 @@ public final class Texts {
   }
 
   /// A whole sentence with its rule.
-  static Sentence say(String name, Map<String, ?> values) {
+  public static Sentence say(String name, Map<String, ?> values) {
     JsonObject template = template(name);
     String rule = template.getString("rule");
     return new Sentence(
@@ -60,7 +60,7 @@ public final class Texts {
         null);
   }
 
-  static Sentence say(String name) {
+  public static Sentence say(String name) {
     return say(name, Map.of());
   }
 

@@ -6,8 +6,6 @@
 ///                  +--> ClusterSummary --> AboutCluster, AboutNode, AboutEntry
 /// ```
 ///
-/// `AboutRequest` explains the outcome of a request to a real cluster, without a recorded run.
-///
 /// The texts are in the resource `cluster/texts.json`. The page's script reads the same file and
 /// makes the same choices (`sentences.js`, `card.js`); a test compares both. So a change here needs
 /// the same change there. Read [io.raftctl.lab.page.explanation.Texts] first.
