@@ -238,7 +238,6 @@ public final class TortureCommand extends Subcommand {
     String run = Long.toString(System.currentTimeMillis(), 36);
     Endpoints remote = endpoints(endpoints);
     if (remote != null) {
-
       return RemoteTarget.connect(
           new RemoteTarget.Location(
               TlsOptions.withEnvironment(console, remote), endpoints(operators), parent),

@@ -42,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A node that ends by itself or does not come back breaks a promise too.
 public final class Torture {
-
   /// The cluster serves again after this many acknowledgements. The first ones may belong to
   /// commands from before the fault.
   private static final int ACKNOWLEDGED_MIN = 20;
@@ -54,12 +53,10 @@ public final class Torture {
   private static final Duration CHECK_TIME_MAX = Duration.ofMinutes(2);
 
   private final TorturePlan plan;
-
   private final RoundListener listener;
   private final Recorder recorder;
   private final Target target;
   private final Endpoints endpoints;
-
   private final Nemesis nemesis;
   private final Random order;
   private final Random work;
@@ -232,12 +229,7 @@ public final class Torture {
 
   private void requireServed(CounterLoad load) throws InterruptedException {
     if (!load.awaitAcknowledged(ACKNOWLEDGED_MIN, Nemesis.RECOVERY_TIME_MAX)) {
-      throw ClusterException.negative(
-          "the cluster did not accept commands within "
-              + Nemesis.RECOVERY_TIME_MAX.toSeconds()
-              + "s: "
-              + view(),
-          "");
+      throw ClusterException.negative("the cluster did not accept commands" + tooLate(), "");
     }
   }
 
@@ -252,10 +244,12 @@ public final class Torture {
   }
 
   private String disagreement() {
-    return "the nodes did not agree within "
-        + Nemesis.RECOVERY_TIME_MAX.toSeconds()
-        + "s: "
-        + view();
+    return "the nodes did not agree" + tooLate();
+  }
+
+  /// The end of the message for a missed deadline.
+  private String tooLate() {
+    return " within " + Nemesis.RECOVERY_TIME_MAX.toSeconds() + "s: " + view();
   }
 
   /// The states of all nodes, in one line.

@@ -17,7 +17,6 @@ import java.util.function.BooleanSupplier;
 
 /// Injects disk faults that need a restart of the node: failed syncs and flipped bits.
 record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random random) {
-
   private static final Duration FAILURE_TIME_MAX = Duration.ofSeconds(10);
   private static final int SYNCS_MAX = 50;
   private static final int FLIPS_MAX = 8;

@@ -35,7 +35,6 @@ final class RecordingClient implements AutoCloseable {
 
   private final Endpoints endpoints;
   private final Recorder recorder;
-
   private final StreamClient client;
   private String number;
 
@@ -72,7 +71,6 @@ final class RecordingClient implements AutoCloseable {
   RecordingClient(Endpoints endpoints, Recorder recorder, Duration timeout) {
     this.endpoints = endpoints;
     this.recorder = recorder;
-
     this.client = new StreamClient(endpoints, timeout);
     this.number = recorder.newClient();
   }

@@ -40,7 +40,6 @@ public final class Workers implements AutoCloseable {
   private Optional<String> brokenByWatch = Optional.empty();
   private final RecordingClient first;
   private final Routine reader;
-
   private final List<Routine> routines = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final long nanosBetween;
