@@ -2,6 +2,7 @@ package io.raftctl.api;
 
 import java.net.InetAddress;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +48,10 @@ public record Address(String host, int port) {
   /// @throws IllegalArgumentException if the text is not an address
   public static Address parseNew(String text) {
     Address address = parse(text);
-    if (address.host.matches("[0-9.]+|.*:.*")) {
-      try {
-        // Only the node's own host may know the name of a network interface, such as `%eth0`.
-        var _ = InetAddress.ofLiteral(address.host.replaceFirst("%.*", ""));
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(
-            "'" + address.host + "' is not an IP address, such as 127.0.0.1", e);
-      }
+    // Only the node's own host may know the name of a network interface, such as `%eth0`.
+    if (!address.hasHostName() && literal(address.host.replaceFirst("%.*", "")).isEmpty()) {
+      throw new IllegalArgumentException(
+          "'" + address.host + "' is not an IP address, such as 127.0.0.1");
     }
     return address;
   }
@@ -92,30 +89,35 @@ public record Address(String host, int port) {
 
   private static String plain(String host) {
     String name = host.toLowerCase(Locale.ROOT);
+    return literal(name.equals("localhost") ? "127.0.0.1" : name)
+        .map(InetAddress::getHostAddress)
+        .orElse(name.endsWith(".") ? name.substring(0, name.length() - 1) : name);
+  }
+
+  /// The IP address that the host is; empty if it is a name.
+  private static Optional<InetAddress> literal(String host) {
     try {
-      return InetAddress.ofLiteral(name.equals("localhost") ? "127.0.0.1" : name).getHostAddress();
+      return Optional.of(InetAddress.ofLiteral(host));
     } catch (IllegalArgumentException e) {
-      return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+      return Optional.empty();
     }
   }
 
   /// Whether this is `0.0.0.0` or `[::]`. A node can listen there, but a connection to it stays on
   /// the host where it begins.
   public boolean isAnyHost() {
-    try {
-      return InetAddress.ofLiteral(host).isAnyLocalAddress();
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return literal(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
   /// Whether only this host reaches the address.
   public boolean isLoopback() {
-    try {
-      return host.equals("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
+    return host.equals("localhost")
+        || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /// Whether the host is a name, and not meant as an IP address.
+  public boolean hasHostName() {
+    return !host.matches("[0-9.]+|.*:.*");
   }
 
   public Address withPort(int other) {

@@ -64,7 +64,7 @@ public final class Exchange {
   private final byte @Nullable [] body;
   private final Deadline deadline;
   private final boolean streams;
-  private Map<String, String> headers = Map.of();
+  private final Map<String, String> headers;
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
   /// Changes from UNSENT to SENT before the byte that completes the request is written, or to
@@ -86,12 +86,14 @@ public final class Exchange {
       Address node,
       ClientCredentials credentials,
       String path,
+      Map<String, String> headers,
       byte @Nullable [] body,
       Deadline deadline,
       boolean streams) {
     this.node = node;
     this.credentials = credentials;
     this.path = path;
+    this.headers = headers;
     this.body = body;
     this.deadline = deadline;
     this.streams = streams;
@@ -104,7 +106,7 @@ public final class Exchange {
       String path,
       byte @Nullable [] body,
       Deadline deadline) {
-    return new Exchange(node, credentials, path, body, deadline, false).started();
+    return new Exchange(node, credentials, path, Map.of(), body, deadline, false).started();
   }
 
   /// The same, with further headers.
@@ -115,9 +117,7 @@ public final class Exchange {
       Map<String, String> headers,
       byte[] body,
       Deadline deadline) {
-    Exchange exchange = new Exchange(node, credentials, path, body, deadline, false);
-    exchange.headers = headers;
-    return exchange.started();
+    return new Exchange(node, credentials, path, headers, body, deadline, false).started();
   }
 
   /// The same, for an answer that is read while it arrives. The time until the deadline applies
@@ -128,7 +128,7 @@ public final class Exchange {
       String path,
       byte @Nullable [] body,
       Deadline deadline) {
-    return new Exchange(node, credentials, path, body, deadline, true).started();
+    return new Exchange(node, credentials, path, Map.of(), body, deadline, true).started();
   }
 
   private Exchange started() {

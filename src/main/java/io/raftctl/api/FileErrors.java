@@ -17,8 +17,12 @@ public final class FileErrors {
   /// @param action such as "cannot write FILE"
   public static ClusterException failed(String action, IOException e) {
     String hint = hint(e);
-    return ClusterException.local(
-        action + ": " + reason(e), hint.isEmpty() ? "check the disk and the system's log" : hint);
+    return failed(action, e, hint.isEmpty() ? "check the disk and the system's log" : hint);
+  }
+
+  /// The same with a hint of the caller.
+  public static ClusterException failed(String action, IOException e, String hint) {
+    return ClusterException.local(action + ": " + reason(e), hint);
   }
 
   /// The problem of a command that has failed with this error. An error of our own has its hint

@@ -30,37 +30,28 @@ public final class FileReplacement implements AutoCloseable {
 
   private final AtExit atExit;
 
-  private FileReplacement(Path target, Path temporary, FileOutputStream content, AtExit atExit) {
-    this.target = target;
-    this.temporary = temporary;
-    this.content = content;
-    this.atExit = atExit;
-  }
-
-  /// Begins the new content of a file. Only its owner can read the new file.
-  public static FileReplacement of(Path file) throws IOException {
-    return begin(file, PrivateFiles.FILE);
-  }
-
-  /// The same for a file without users' values, which gets the usual permissions.
-  public static FileReplacement ofPublic(Path file) throws IOException {
-    return begin(file);
-  }
-
-  private static FileReplacement begin(Path file, FileAttribute<?>... attributes)
-      throws IOException {
-    Path target = behindLinks(file);
+  private FileReplacement(Path file, FileAttribute<?>... attributes) throws IOException {
+    target = behindLinks(file);
     String own = Long.toHexString(ThreadLocalRandom.current().nextLong());
-    Path temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
+    temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
     Files.createFile(temporary, attributes); // Unlike the next line, it tells why it fails.
-    FileOutputStream content = new FileOutputStream(temporary.toFile());
-    AtExit atExit = new AtExit("end of " + temporary, () -> temporary.toFile().delete());
+    content = new FileOutputStream(temporary.toFile());
+    atExit = new AtExit("end of " + temporary, () -> temporary.toFile().delete());
     if (!atExit.set()) {
       content.close();
       Files.delete(temporary);
       throw new IOException("this process is ending");
     }
-    return new FileReplacement(target, temporary, content, atExit);
+  }
+
+  /// Begins the new content of a file. Only its owner can read the new file.
+  public static FileReplacement of(Path file) throws IOException {
+    return new FileReplacement(file, PrivateFiles.FILE);
+  }
+
+  /// The same for a file without users' values, which gets the usual permissions.
+  public static FileReplacement ofPublic(Path file) throws IOException {
+    return new FileReplacement(file);
   }
 
   /// The file to which a symbolic link leads, which may be missing; otherwise the file itself.

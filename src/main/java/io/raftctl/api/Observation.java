@@ -32,11 +32,6 @@ public record Observation(
     this(voters, answers, Collections.emptySortedSet());
   }
 
-  /// The number of voters.
-  public int size() {
-    return voters.size();
-  }
-
   public Optional<NodeReport> node(String id) {
     return answers.stream().filter(node -> node.id().equals(id)).findFirst();
   }

@@ -80,10 +80,7 @@ public record Problem(
 
   /// The problem in a line that ends with its hint, after the last semicolon.
   public static Problem of(ErrorCode code, String line) {
-    int end = line.lastIndexOf("; ");
-    return end < 0
-        ? new Problem(code, line, "")
-        : new Problem(code, line.substring(0, end), line.substring(end + 2));
+    return received(code, line, null);
   }
 
   /// Reads a [#line] that a node has sent.

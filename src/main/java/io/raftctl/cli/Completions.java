@@ -1,9 +1,9 @@
 package io.raftctl.cli;
 
+import io.raftctl.client.NodeSelector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -18,14 +18,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class Completions {
   static final List<String> SHELLS = List.of("bash", "zsh", "fish");
 
-  /// The labels of values that name a file.
-  private static final Set<String> FILES = Set.of("FILE", "HISTORY", "PAGE");
-
-  /// The labels of values that name a directory.
-  private static final Set<String> DIRECTORIES = Set.of("DIR", "SOURCE");
-
   /// The words that stand for nodes, besides their ids.
-  private static final String NODE_WORDS = "leader follower all";
+  private static final String NODE_WORDS = String.join(" ", NodeSelector.WORDS);
 
   /// The shell command that prints the keys that begin with the word `%s`, at most 100.
   ///
@@ -62,6 +56,25 @@ final class Completions {
         local COMP_CWORD=${#joined[@]}
       """;
 
+  /// The values that a shell offers for an argument. Keys and nodes come from the cluster.
+  private enum Values {
+    FILES,
+    DIRECTORIES,
+    KEYS,
+    NODES,
+    WORDS;
+
+    static Values of(ArgSpec argument) {
+      return switch (argument.paramLabel()) {
+        case "FILE", "HISTORY", "PAGE" -> FILES;
+        case "DIR", "SOURCE" -> DIRECTORIES;
+        case "K" -> KEYS;
+        case "NODE" -> NODES;
+        default -> WORDS;
+      };
+    }
+  }
+
   private Completions() {}
 
   /// @param shell one of [#SHELLS]
@@ -74,20 +87,11 @@ final class Completions {
     };
   }
 
-  /// picocli completes file names only for arguments of the types `File` and `Path`, but our model
-  /// has them as text. So this method changes their type in the model.
   private static String bash(CommandSpec root) {
     for (CommandSpec command : commands(root)) {
       for (ArgSpec argument : List.copyOf(command.args())) {
         command.remove(argument);
-        if (isFile(argument) || isDirectory(argument)) {
-          command.add(ofPaths(argument));
-        } else if (argument instanceof PositionalParamSpec parameter && isLive(argument)) {
-          command.add(
-              ofWords(parameter, isKey(argument) ? "$(_raftctl_keys)" : "$(_raftctl_nodes)"));
-        } else {
-          command.add(argument);
-        }
+        command.add(forBash(argument));
       }
     }
     // picocli quotes the call of a function, but its output has several words.
@@ -111,28 +115,27 @@ final class Completions {
             .formatted(KEYS.formatted("\"$curr_word\""), NODE_WORDS, NODES, ENDPOINTS);
   }
 
-  /// picocli completes an argument from a fixed list of words. Here the list is a call of a shell
-  /// function, which prints the words when the user asks for them.
-  private static ArgSpec ofWords(PositionalParamSpec parameter, String words) {
-    return PositionalParamSpec.builder()
-        .type(String.class)
-        .index(parameter.index())
-        .arity(parameter.arity())
-        .paramLabel(parameter.paramLabel())
-        .completionCandidates(List.of(words))
-        .build();
-  }
-
-  private static ArgSpec ofPaths(ArgSpec argument) {
-    if (argument instanceof PositionalParamSpec parameter) {
-      return PositionalParamSpec.builder()
-          .type(Path.class)
-          .index(parameter.index())
-          .arity(parameter.arity())
-          .paramLabel(parameter.paramLabel())
-          .build();
+  /// picocli completes file names only for arguments of the types `File` and `Path`, but our model
+  /// has them as text. It completes other arguments from a fixed list of words. For keys and nodes,
+  /// that list is a call of a shell function, which prints the words when the user asks for them.
+  private static ArgSpec forBash(ArgSpec argument) {
+    Values values = Values.of(argument);
+    if (argument instanceof OptionSpec option) {
+      boolean isPath = values == Values.FILES || values == Values.DIRECTORIES;
+      return isPath ? OptionSpec.builder(option.names()).type(Path.class).build() : option;
     }
-    return OptionSpec.builder(((OptionSpec) argument).names()).type(Path.class).build();
+    PositionalParamSpec.Builder copy =
+        PositionalParamSpec.builder()
+            .type(String.class)
+            .index(((PositionalParamSpec) argument).index())
+            .arity(argument.arity())
+            .paramLabel(argument.paramLabel());
+    return switch (values) {
+      case FILES, DIRECTORIES -> copy.type(Path.class).build();
+      case KEYS -> copy.completionCandidates(List.of("$(_raftctl_keys)")).build();
+      case NODES -> copy.completionCandidates(List.of("$(_raftctl_nodes)")).build();
+      case WORDS -> argument;
+    };
   }
 
   private static String zsh(CommandSpec root) {
@@ -196,14 +199,14 @@ final class Completions {
   /// The value of an option or a parameter: its label, and the words or files to choose from.
   private static String value(ArgSpec argument) {
     String words = String.join(" ", candidates(argument));
-    String choice = words.isEmpty() ? " " : "(" + words + ")";
-    if (isFile(argument)) {
-      choice = "_files";
-    } else if (isDirectory(argument)) {
-      choice = "_files -/";
-    } else if (isLive(argument)) {
-      choice = isKey(argument) ? "_raftctl_keys" : "_raftctl_nodes";
-    }
+    String choice =
+        switch (Values.of(argument)) {
+          case FILES -> "_files";
+          case DIRECTORIES -> "_files -/";
+          case KEYS -> "_raftctl_keys";
+          case NODES -> "_raftctl_nodes";
+          case WORDS -> words.isEmpty() ? " " : "(" + words + ")";
+        };
     return ":" + zshText(argument.paramLabel()) + ":" + choice;
   }
 
@@ -249,7 +252,7 @@ final class Completions {
               .append(name.startsWith("--") ? " -l " : " -s ")
               .append(name.replace("-", " ").strip().replace(' ', '-'));
         }
-        script.append(isFlag(option) ? "" : isFile(option) ? " -r" : " -x");
+        script.append(isFlag(option) ? "" : Values.of(option) == Values.FILES ? " -r" : " -x");
         script.append(fishChoice(option));
         script.append(" -d ").append(quoted(description(option))).append('\n');
       }
@@ -263,16 +266,14 @@ final class Completions {
 
   /// The words or files to choose from, as options of fish's `complete`.
   private static String fishChoice(ArgSpec argument) {
-    if (isFile(argument)) {
-      return " -F";
-    }
-    List<String> words = candidates(argument);
-    if (isDirectory(argument)) {
-      words = List.of("(__fish_complete_directories)");
-    } else if (isLive(argument)) {
-      words = List.of(isKey(argument) ? "(__raftctl_keys)" : "(__raftctl_nodes)");
-    }
-    return words.isEmpty() ? "" : " -a " + quoted(String.join(" ", words));
+    String words = String.join(" ", candidates(argument));
+    return switch (Values.of(argument)) {
+      case FILES -> " -F";
+      case DIRECTORIES -> " -a '(__fish_complete_directories)'";
+      case KEYS -> " -a '(__raftctl_keys)'";
+      case NODES -> " -a '(__raftctl_nodes)'";
+      case WORDS -> words.isEmpty() ? "" : " -a " + quoted(words);
+    };
   }
 
   private static List<CommandSpec> commands(CommandSpec root) {
@@ -285,23 +286,6 @@ final class Completions {
 
   private static boolean isFlag(OptionSpec option) {
     return option.arity().max() == 0;
-  }
-
-  private static boolean isFile(ArgSpec argument) {
-    return FILES.contains(argument.paramLabel());
-  }
-
-  private static boolean isDirectory(ArgSpec argument) {
-    return DIRECTORIES.contains(argument.paramLabel());
-  }
-
-  /// Whether the values are keys or nodes, which the script gets from the cluster.
-  private static boolean isLive(ArgSpec argument) {
-    return isKey(argument) || argument.paramLabel().equals("NODE");
-  }
-
-  private static boolean isKey(ArgSpec argument) {
-    return argument.paramLabel().equals("K");
   }
 
   private static List<String> candidates(ArgSpec argument) {

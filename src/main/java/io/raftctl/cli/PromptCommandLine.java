@@ -1,13 +1,8 @@
 package io.raftctl.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Problem;
-import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Wording;
 import io.raftctl.client.Endpoints;
@@ -15,12 +10,9 @@ import io.raftctl.lab.script.CommandLine;
 import io.raftctl.lab.script.ShellFaults;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsIdentity;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +37,6 @@ final class PromptCommandLine implements CommandLine {
           "lock",
           "elect");
 
-  private final Console console;
   private final Report report;
 
   /// @param shell the report of the command that opened the prompt
@@ -53,7 +44,7 @@ final class PromptCommandLine implements CommandLine {
 
     List<String> verbs = new ArrayList<>(names());
     verbs.add("help");
-    this.console = shell.console().reading(Console.NO_INPUT, "").wording(Wording.prompt(verbs));
+    Console console = shell.console().reading(Console.NO_INPUT, "").wording(Wording.prompt(verbs));
     this.report = new Report(console, shell.json());
   }
 
@@ -88,6 +79,7 @@ final class PromptCommandLine implements CommandLine {
   @Override
   public int run(
       List<String> words, List<String> endpoints, int slow, @Nullable TlsIdentity certificates) {
+    Console console = report.console();
     Map<String, String> environment = new TreeMap<>(console.env());
     if (words.stream().noneMatch(word -> word.startsWith("-e") || word.startsWith("--endpoints"))) {
       // The user may have set them for another cluster.
@@ -105,15 +97,11 @@ final class PromptCommandLine implements CommandLine {
 
   @Override
   public void check(List<String> words) {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    PrintStream unseen = new PrintStream(said, true, UTF_8);
-    Subcommand command = Objects.requireNonNull(Subcommands.create(words.getFirst()));
-    List<String> arguments = words.subList(1, words.size());
-    if (new Raftctl(console.writing(unseen, unseen))
-            .run(words.getFirst(), command, arguments, false)
-        != ExitCode.DONE) {
-      throw new ClusterException(
-          Problem.of(ErrorCode.USAGE, said.toString(UTF_8).strip().replaceFirst("^raftctl: ", "")));
+    try {
+      var _ = Raftctl.parse(Subcommands.spec(words.getFirst()), words.subList(1, words.size()));
+    } catch (ClusterException e) {
+      Wording prompt = report.console().wording();
+      throw ClusterException.usage(prompt.of(e.problem().message()), prompt.of(e.problem().hint()));
     }
   }
 

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -32,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 ///
 /// Only the model of the chosen command is built, because building the others would delay each
 /// command.
-public final class Raftctl {
+public record Raftctl(Console console) {
   /// Matches spans of time, too, so that a negative one is reported as a wrong value and not as an
   /// unknown option.
   private static final Pattern NUMBER = Pattern.compile("-[0-9]+(\\.[0-9]+)?(ms|s|m|h)?");
@@ -40,12 +39,6 @@ public final class Raftctl {
   /// The options with which other tools choose the format of their output.
   private static final List<String> OTHER_OUTPUT_OPTIONS =
       List.of("--json", "--format", "--write-out", "-w");
-
-  private final Console console;
-
-  public Raftctl(Console console) {
-    this.console = console;
-  }
 
   /// @param arguments without the program's name
   public ExitCode run(List<String> arguments) {
@@ -61,15 +54,13 @@ public final class Raftctl {
         };
     List<String> rest = arguments.subList(1, arguments.size());
     Subcommand command = Subcommands.create(name);
-    return command == null ? unknown(name, rest) : run(name, command, rest);
-  }
-
-  private ExitCode unknown(String name, List<String> rest) {
-    Report report = OutputOptions.report(console, rest);
-    if (name.startsWith("-")) {
-      return report.misused("options come after the command", "see 'raftctl help'");
+    if (command != null) {
+      return run(name, command, rest);
     }
-    return unknown(name, report);
+    Report report = OutputOptions.report(console, rest);
+    return name.startsWith("-")
+        ? report.misused("options come after the command", "see 'raftctl help'")
+        : unknown(name, report);
   }
 
   static ExitCode unknown(String name, Report report) {
@@ -87,40 +78,42 @@ public final class Raftctl {
   }
 
   ExitCode run(String name, Subcommand command, List<String> written) {
-    return run(name, command, written, true);
+    List<String> arguments = command.normalized(written);
+    CommandLine parser;
+    try {
+      parser = parse(command.spec(name), arguments);
+    } catch (ClusterException e) {
+      return OutputOptions.report(console, arguments).fail(e.problem());
+    }
+    if (parser.isUsageHelpRequested()) {
+      Help.print(parser, console);
+      return ExitCode.DONE;
+    }
+    CommandSpec spec = parser.getCommandSpec();
+    Console recommending = console.wording(ClusterOptions.of(spec).wording(console.wording()));
+    return run(name, command, OutputOptions.report(recommending, spec));
   }
 
-  /// @param runs false to end after the arguments were parsed
-  ExitCode run(String name, Subcommand command, List<String> written, boolean runs) {
-    List<String> arguments = command.normalized(written);
-    CommandLine parser = new CommandLine(command.spec(name));
-    Report early = OutputOptions.report(console, arguments);
-    String unknown = unknownOption(parser.getCommandSpec(), arguments);
-    if (unknown != null) {
-      return unknownOption(name, unknown, parser.getCommandSpec(), early);
-    }
+  /// Gives the options and parameters of a command their values.
+  ///
+  /// @throws ClusterException if the arguments are wrong
+  static CommandLine parse(CommandSpec spec, List<String> arguments) {
+    CommandLine parser = new CommandLine(spec);
+    refuseUnknownOptions(spec, arguments);
     // An unmatched argument that looks like an option is a negative number at this point.
     parser.setUnmatchedOptionsArePositionalParams(true);
     parser.setExpandAtFiles(false); // A value may begin with @.
     try {
-      if (parser.parseArgs(arguments.toArray(String[]::new)).isUsageHelpRequested()) {
-        Help.print(parser, console);
-        return ExitCode.DONE;
-      }
+      parser.parseArgs(arguments.toArray(String[]::new));
     } catch (ParameterException e) {
       Throwable cause = e.getCause();
-      return cause == null || isRefusal(cause)
-          ? misused(name, e, early)
-          : internalError(cause, early);
+      throw cause == null || isRefusal(cause) ? misused(spec.name(), e) : internalError(cause);
     }
-    CommandSpec spec = parser.getCommandSpec();
-    for (String word : arguments.subList(0, arguments.size() - ChildCommand.wordCount(spec))) {
-      if (!RawText.isText(word)) {
-        return early.misused("an argument is not UTF-8 text", bytesAdvice(name));
-      }
+    List<String> own = arguments.subList(0, arguments.size() - ChildCommand.wordCount(spec));
+    if (!parser.isUsageHelpRequested() && !own.stream().allMatch(RawText::isText)) {
+      throw ClusterException.usage("an argument is not UTF-8 text", bytesAdvice(spec.name()));
     }
-    Console recommending = console.wording(ClusterOptions.of(spec).wording(console.wording()));
-    return runs ? run(name, command, OutputOptions.report(recommending, spec)) : ExitCode.DONE;
+    return parser;
   }
 
   private static String bytesAdvice(String command) {
@@ -130,18 +123,17 @@ public final class Raftctl {
         : "use a name in UTF-8";
   }
 
-  /// The first argument that looks like an option, but is neither one of this command nor a number.
-  private static @Nullable String unknownOption(CommandSpec spec, List<String> arguments) {
+  /// Refuses an argument that looks like an option, but is neither a known one nor a number.
+  private static void refuseUnknownOptions(CommandSpec spec, List<String> arguments) {
     for (String argument : arguments) {
       if (argument.equals("--")) {
-        return null;
+        return;
       }
       boolean looksLikeOne = argument.length() > 1 && argument.startsWith("-");
       if (looksLikeOne && !NUMBER.matcher(argument).matches() && !isOption(spec, argument)) {
-        return argument;
+        throw unknownOption(spec, argument);
       }
     }
-    return null;
   }
 
   private static boolean isOption(CommandSpec spec, String argument) {
@@ -154,16 +146,15 @@ public final class Raftctl {
     return false;
   }
 
-  private static ExitCode unknownOption(
-      String name, String unknown, CommandSpec spec, Report report) {
-    String help = "see 'raftctl " + name + " --help'";
+  private static ClusterException unknownOption(CommandSpec spec, String unknown) {
+    String help = helpHint(spec.name());
     String other =
         spec.positionalParameters().isEmpty()
             ? help
             : "put -- before arguments that start with '-', or " + help;
     String option = unknown.replaceFirst("=.*", "");
-    return report.misused(
-        name + ": unknown option '" + unknown + "'",
+    return ClusterException.usage(
+        spec.name() + ": unknown option '" + unknown + "'",
         OTHER_OUTPUT_OPTIONS.contains(option) && isOption(spec, "-o")
             ? "use -o json for JSON"
             : Nearest.hint(option, optionNames(spec), other));
@@ -171,14 +162,11 @@ public final class Raftctl {
 
   /// Runs a command whose arguments were parsed. Any unchecked exception except a
   /// [StorageException] is an internal error, and is never reported as wrong usage.
-  static ExitCode run(String name, Subcommand command, Report report) {
+  private static ExitCode run(String name, Subcommand command, Report report) {
     try {
       return command.run(report);
     } catch (ClusterException e) {
-      Problem problem = e.problem();
-      return problem.code() == ErrorCode.USAGE && problem.hint().isEmpty()
-          ? report.misused(problem.message(), "see 'raftctl " + name + " --help'")
-          : report.fail(problem);
+      return report.fail(e.is(ErrorCode.USAGE) ? e.problem().orHint(helpHint(name)) : e.problem());
     } catch (IOException e) {
       return report.fail(FileErrors.problem(e));
     } catch (StorageException e) {
@@ -187,7 +175,7 @@ public final class Raftctl {
       Thread.currentThread().interrupt();
       return report.failed("interrupted", "");
     } catch (RuntimeException e) {
-      return internalError(e, report);
+      return report.fail(internalError(e).problem());
     }
   }
 
@@ -197,16 +185,19 @@ public final class Raftctl {
     return cause instanceof IllegalArgumentException || cause instanceof PicocliException;
   }
 
-  private static ExitCode internalError(Throwable e, Report report) {
-    return report.failed(
+  private static ClusterException internalError(Throwable e) {
+    return ClusterException.local(
         "internal error: " + e, "please report it, and include the command that you ran");
   }
 
-  private static ExitCode misused(String name, ParameterException e, Report report) {
-    String help = "see 'raftctl " + name + " --help'";
+  private static String helpHint(String command) {
+    return "see 'raftctl " + command + " --help'";
+  }
+
+  private static ClusterException misused(String name, ParameterException e) {
     if (e instanceof UnmatchedArgumentException unmatched) {
       String first = unmatched.getUnmatched().getFirst();
-      return report.misused(name + ": unexpected argument '" + first + "'", help);
+      return ClusterException.usage(name + ": unexpected argument '" + first + "'", helpHint(name));
     }
     // The message of our own converters is better than that of the parser.
     Throwable cause = e.getCause() instanceof IllegalArgumentException own ? own : e;
@@ -215,8 +206,7 @@ public final class Raftctl {
             .replaceFirst("is not an? (int|long)$", "is not a whole number");
     String option = e.getArgSpec() instanceof OptionSpec spec ? spec.longestName() : "";
     String message = name + ": " + (reason.contains(option) ? "" : option + ": ") + reason;
-    Problem problem = Problem.of(ErrorCode.USAGE, message);
-    return problem.hint().isEmpty() ? report.misused(message, help) : report.fail(problem);
+    return new ClusterException(Problem.of(ErrorCode.USAGE, message).orHint(helpHint(name)));
   }
 
   private static List<String> optionNames(CommandSpec spec) {

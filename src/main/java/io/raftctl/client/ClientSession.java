@@ -76,11 +76,6 @@ public final class ClientSession {
     }
   }
 
-  /// Whether a node has reported a commit index.
-  public synchronized boolean isDated() {
-    return since != UNKNOWN;
-  }
-
   /// A commit index from before the first request; 0 is always correct.
   public synchronized long since() {
     return Math.max(0, since);

@@ -101,8 +101,7 @@ public record Endpoints(
       return parse(variable, VARIABLE);
     }
     for (Path at = directory.toAbsolutePath().normalize(); at != null; at = at.getParent()) {
-      Path file = at.resolve(CLUSTER_FILE);
-      Endpoints found = Files.isRegularFile(file) ? ofClusterFile(file, false) : null;
+      Endpoints found = ofClusterFile(at.resolve(CLUSTER_FILE), false);
       if (found != null) {
         return found;
       }
@@ -147,7 +146,7 @@ public record Endpoints(
             switch (source) {
               case DEFAULT_SOURCE -> nameOne();
               case PROMPT_SOURCE -> "'start all' starts the nodes that do not run";
-              case OPTION_SOURCE -> "check that the nodes run, and that -e has their addresses";
+
               default -> "check that the nodes run, and that " + source + " has their addresses";
             });
   }
@@ -168,8 +167,7 @@ public record Endpoints(
     if (directory != null) {
       try (Stream<Path> clusters = Files.list(directory.resolve("raftctl-data"))) {
         for (Path cluster : clusters.toList()) {
-          Path file = cluster.resolve(CLUSTER_FILE);
-          Endpoints found = Files.isRegularFile(file) ? ofClusterFile(file, true) : null;
+          Endpoints found = ofClusterFile(cluster.resolve(CLUSTER_FILE), true);
           if (found != null) {
             running.add(found);
           }
@@ -227,12 +225,12 @@ public record Endpoints(
         : Arrays.stream(ended.split(",", -1)).map(String::strip).toList();
   }
 
-  /// The endpoints in the file of a local cluster. Null if it has none, or if it is a different
-  /// file with the same name.
+  /// The endpoints in the file of a local cluster. Null if the file is missing, has no endpoints,
+  /// or is a different file with the same name.
   ///
   /// @param running whether to leave out nodes that were stopped
   private static @Nullable Endpoints ofClusterFile(Path file, boolean running) throws IOException {
-    JsonObject cluster = Json.object(Files.readAllBytes(file));
+    JsonObject cluster = Files.isRegularFile(file) ? Json.object(Files.readAllBytes(file)) : null;
     List<JsonObject> nodes = cluster == null ? null : Json.objects(cluster, "nodes");
     if (cluster == null || nodes == null) {
       return null;

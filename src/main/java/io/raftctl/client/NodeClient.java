@@ -87,10 +87,6 @@ public record NodeClient(
   /// Cuts or heals links. If they are those of another node, this one passes the request on.
   ///
   /// @param links `node`, or `from` and `to`; empty for all links of this node
-  public BlockedLinks setLinks(boolean blocked, Map<String, String> links) {
-    return setLinks(blocked, links, null);
-  }
-
   /// @param time the time after which the node ends the cut; null for none
   public BlockedLinks setLinks(
       boolean blocked, Map<String, String> links, @Nullable Duration time) {
@@ -152,11 +148,7 @@ public record NodeClient(
   /// @param route the path with its query; without a query it changes nothing
   public JsonObject operate(String route) {
     // The JDK resends a GET by itself when a connection breaks, and a clock would jump twice.
-    Answered answer =
-        route.contains("?")
-            ? answer(
-                Exchange.start(address, credentials, route, new byte[0], deadline).await(), true)
-            : get(route);
+    Answered answer = route.contains("?") ? answer(exchange(route, new byte[0]), true) : get(route);
     if (answer.status() != 200) {
       String line =
           new String(answer.body(), UTF_8).lines().findFirst().orElse("status " + answer.status());
@@ -171,7 +163,11 @@ public record NodeClient(
   }
 
   private Answered get(String path) {
-    return answer(Exchange.start(address, credentials, path, null, deadline).await(), false);
+    return answer(exchange(path, null), false);
+  }
+
+  private Exchange.Result exchange(String path, byte @Nullable [] body) {
+    return Exchange.start(address, credentials, path, body, deadline).await();
   }
 
   /// Sends a request that may safely arrive twice.
@@ -191,9 +187,7 @@ public record NodeClient(
 
   /// Sends a request that changes something. Without an answer, it may have been accepted.
   <T> T change(String path, JsonObject request, Parser<T> parser) {
-    return parse(
-        answer(Exchange.start(address, credentials, path, bytes(request), deadline).await(), true),
-        parser);
+    return parse(answer(exchange(path, bytes(request)), true), parser);
   }
 
   /// Requests an answer that is read while it arrives. The caller closes it.

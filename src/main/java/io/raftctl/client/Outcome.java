@@ -1,6 +1,7 @@
 package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
@@ -9,6 +10,17 @@ import org.jspecify.annotations.Nullable;
 /// The outcome of a command.
 public sealed interface Outcome {
   RequestId requestId();
+
+  /// The outcome of a command that must be done.
+  ///
+  /// @throws ClusterException if it was not applied, or if that is unknown
+  default Done orThrow() {
+    return switch (this) {
+      case Done done -> done;
+      case NotApplied refused -> throw new ClusterException(refused.problem());
+      case Indeterminate unknown -> throw new ClusterException(unknown.problem());
+    };
+  }
 
   /// The command was committed and applied once, or the read was answered. If the command was sent
   /// several times, this is its first index and its first reply.

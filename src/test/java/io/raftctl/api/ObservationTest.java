@@ -157,7 +157,7 @@ class ObservationTest {
     NodeReport voter = node("2", "follower", 2, "1");
     assertThat(view(leader, learner, voter).leader()).isPresent();
     Observation four = new Observation(sorted("1", "2", "4", "5"), List.of(leader, voter));
-    assertThat(four.size()).isEqualTo(4);
+    assertThat(four.voters()).hasSize(4);
     assertThat(four.leader()).as("two votes of four").isEmpty();
   }
 

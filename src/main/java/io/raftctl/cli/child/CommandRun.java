@@ -73,10 +73,8 @@ public final class CommandRun {
     } catch (ClusterException e) {
       throw ClusterException.local(event + ": " + e.problem().message(), advice);
     } catch (IOException e) {
-      throw ClusterException.local(
-          "%s: cannot write the command's input to a temporary file: %s"
-              .formatted(event, FileErrors.reason(e)),
-          advice);
+      throw FileErrors.failed(
+          event + ": cannot write the command's input to a temporary file", e, advice);
     }
     int code = run.awaitEnd();
     if (code != 0) {

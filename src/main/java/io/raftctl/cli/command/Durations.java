@@ -2,7 +2,6 @@ package io.raftctl.cli.command;
 
 import io.raftctl.api.FaultLimits;
 import io.raftctl.lab.script.Times;
-import java.math.BigDecimal;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -41,14 +40,7 @@ public final class Durations {
 
   /// The microseconds of a decimal number of `ms`, `s`, `m` or `h`.
   public static long micros(String number, String unit) {
-    long micros =
-        switch (unit) {
-          case "ms" -> 1_000L;
-          case "s" -> 1_000_000L;
-          case "m" -> 60_000_000L;
-          default -> 3_600_000_000L;
-        };
-    return new BigDecimal(number).multiply(BigDecimal.valueOf(micros)).longValue();
+    return Times.micros(number, unit);
   }
 
   /// @return 0 if the text is not a duration

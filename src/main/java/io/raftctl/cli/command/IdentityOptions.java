@@ -108,9 +108,8 @@ public final class IdentityOptions {
     try {
       return name.equals("-") ? line(console.in()) : content(console, name);
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot read the %s in %s: %s".formatted(secret, name, FileErrors.reason(e)),
-          "name a readable file");
+      throw FileErrors.failed(
+          "cannot read the " + secret + " in " + name, e, "name a readable file");
     }
   }
 

@@ -51,19 +51,18 @@ public final class Syntax {
   /// An optional data directory. An empty name is refused: `--data "$DIR"` without a value for
   /// `DIR` must not use the current directory.
   public OptionSpec dataDirectory(String name, String description) {
-    return parsed(name, "DIR", description, value -> named(value, "directory"));
+    return naming("directory", name, "DIR", description);
   }
 
   /// An optional file. An empty name is refused: it would stand for the current directory.
   public OptionSpec file(String name, String label, String description) {
-    return parsed(name, label, description, value -> named(value, "file"));
+    return naming("file", name, label, description);
   }
 
-  private static String named(String name, String kind) {
-    if (name.isEmpty()) {
-      throw new IllegalArgumentException("the name is empty; name a " + kind);
-    }
-    return name;
+  /// An option that names a thing of this kind, and refuses an empty name.
+  public OptionSpec naming(String kind, String name, String label, String description) {
+    String refusal = "the name is empty; name a " + kind;
+    return parsed(name, label, description, text -> requireText(text, refusal));
   }
 
   /// @param words the values that shells offer
@@ -124,13 +123,15 @@ public final class Syntax {
   /// A parameter that names something. It cannot be empty: `rm "$NAME"` without a value for `NAME`
   /// must not delete the cluster in the current directory.
   public PositionalParamSpec name(String index, String arity, String label, String description) {
+    String refusal = "the argument " + label + " is empty";
     return add(
-        positional(index, arity, label, description).converters(text -> requireText(label, text)));
+        positional(index, arity, label, description)
+            .converters(text -> requireText(text, refusal)));
   }
 
-  private static String requireText(String label, String text) {
+  private static String requireText(String text, String refusal) {
     if (text.isEmpty()) {
-      throw new IllegalArgumentException("the argument " + label + " is empty");
+      throw new IllegalArgumentException(refusal);
     }
     return text;
   }

@@ -28,17 +28,12 @@ final class LocalClusterOption {
 
   LocalClusterOption(Syntax syntax) {
     name =
-        syntax.parsed(
+        syntax.naming(
+            "cluster",
             "--name",
             "CLUSTER",
             "Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that"
-                + " of cluster.json, here or in a parent directory, else the only detached one).",
-            text -> {
-              if (text.isEmpty()) {
-                throw new IllegalArgumentException("the name is empty; name a cluster");
-              }
-              return text;
-            });
+                + " of cluster.json, here or in a parent directory, else the only detached one).");
   }
 
   ClusterDescription find(Console console) throws IOException {

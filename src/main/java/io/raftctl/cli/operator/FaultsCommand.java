@@ -53,6 +53,7 @@ public final class FaultsCommand extends Subcommand {
       """;
 
   private final boolean block;
+  private final String verb;
   private final PositionalParamSpec nodes =
       syntax.parameter("0..*", "0..*", "NODE", "An id, leader, follower or all.");
   private final OptionSpec from = syntax.option("--from", "A", "The sending node of a link.");
@@ -64,6 +65,7 @@ public final class FaultsCommand extends Subcommand {
   /// @param block true for `block`, false for `unblock`
   public FaultsCommand(boolean block) {
     this.block = block;
+    this.verb = block ? "block" : "unblock";
     this.all = block ? null : syntax.flag("--all", "All nodes.");
     this.lasts = block ? Durations.ofFault(syntax) : null;
     this.client = new ClientOptions(syntax);
@@ -76,17 +78,17 @@ public final class FaultsCommand extends Subcommand {
 
   @Override
   public ExitCode run(Report report) throws IOException {
-    List<String> words = words();
+    boolean isForAll = all != null && Options.isSet(all);
+    List<String> words = isForAll ? List.of(NodeSelector.ALL) : Options.all(nodes);
     String sender = from.getValue();
     String receiver = to.getValue();
     boolean link = sender != null || receiver != null;
-    boolean twice = isForAll() && words.size() > 1;
+    boolean twice = isForAll && !Options.all(nodes).isEmpty();
     if (link == !words.isEmpty() || (sender == null) != (receiver == null) || twice) {
-      String name = block ? "block" : "unblock";
+
       String takes = block ? "nodes" : "nodes or --all";
-      return report.misused(
-          name + " needs either " + takes + ", or both --from and --to",
-          "see 'raftctl " + name + " --help'");
+      throw ClusterException.usage(
+          verb + " needs either " + takes + ", or both --from and --to", "");
     }
     AdminClient cluster = client.admin(report.console());
     NodeSelector selector = NodeSelector.of(cluster.status());
@@ -110,18 +112,6 @@ public final class FaultsCommand extends Subcommand {
         : changes.end();
   }
 
-  private boolean isForAll() {
-    return all != null && Options.isSet(all);
-  }
-
-  private List<String> words() {
-    List<String> words = new ArrayList<>(Options.all(nodes));
-    if (isForAll()) {
-      words.add("all");
-    }
-    return words;
-  }
-
   /// The changes of one command. A failure does not stop the later changes. All failures are
   /// reported at the end, as one error.
   private final class Changes {
@@ -140,14 +130,11 @@ public final class FaultsCommand extends Subcommand {
         BlockedLinks faults = request.get();
         done.add(json(name, faults));
         if (!report.json()) {
-          report.line(
-              name
-                  + (block ? " blocked" : " unblocked")
-                  + (time == null ? "" : " for " + Times.text(time)));
+          report.line(name + " " + verb + "ed" + (time == null ? "" : " for " + Times.text(time)));
         }
       } catch (ClusterException e) {
         Problem of = e.problem();
-        String verb = block ? "block" : "unblock";
+
         String did =
             of.code() == ErrorCode.INDETERMINATE ? "may have " + verb + "ed" : "did not " + verb;
         problems.add(new Problem(of.code(), did + " " + name + ": " + of.message(), of.hint()));

@@ -16,6 +16,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -59,65 +60,67 @@ public final class MemberCommand extends Subcommand {
     List<String> words = Options.all(nodes);
     if (wanted.equals("ls") != words.isEmpty()) {
       String needed = wanted.equals("add") ? "needs ID=HOST:PORT" : "needs the ids of nodes";
-      return misused(
-          "'member " + wanted + "' " + (words.isEmpty() ? needed : "takes no arguments"), report);
+      throw ClusterException.usage(
+          "'member " + wanted + "' " + (words.isEmpty() ? needed : "takes no arguments"), "");
     }
     AdminClient cluster = client.admin(report.console());
     List<String> ids = cluster.ids(words);
-    return switch (wanted) {
-      case "add" -> add(cluster, ids, report);
-      case "promote" -> promote(cluster, new Members.Change(List.of(), ids, List.of()), report);
-      case "remove" ->
-          print(cluster.changeMembers(new Members.Change(List.of(), List.of(), ids)), report);
-      case "replace" -> replace(cluster, ids, report);
-      default -> print(cluster.members(), report);
-    };
+    Members members =
+        switch (wanted) {
+          case "add" -> add(cluster, ids);
+          case "promote" -> promote(cluster, ids, List.of());
+          case "remove" -> cluster.changeMembers(new Members.Change(List.of(), List.of(), ids));
+          case "replace" -> replace(cluster, ids);
+          default -> cluster.members();
+        };
+    report.print(table(members), members.json());
+    return ExitCode.DONE;
   }
 
-  private static ExitCode add(AdminClient cluster, List<String> words, Report report) {
+  private static Members add(AdminClient cluster, List<String> words) {
     for (String word : words) {
       if (word.indexOf('=') < 0) {
-        return misused("'member add' needs ID=HOST:PORT, not '" + word + "'", report);
+        throw ClusterException.usage("'member add' needs ID=HOST:PORT, not '" + word + "'", "");
       }
       requireAddress(word);
     }
     if (words.stream().map(MemberCommand::id).distinct().count() < words.size()) {
-      return report.misused("'member add' names a node twice", "name each id once");
+      throw ClusterException.usage("'member add' names a node twice", "name each id once");
     }
     Members now = cluster.members();
     List<String> known = words.stream().filter(it -> now.member(id(it)).isPresent()).toList();
     if (!known.isEmpty()) {
       requireNoMove(cluster, known);
     }
-    return print(cluster.changeMembers(new Members.Change(words, List.of(), List.of())), report);
+    return cluster.changeMembers(new Members.Change(words, List.of(), List.of()));
   }
 
   /// Makes two changes, each of which may be repeated. The first change adds the new node as a
   /// learner. Once the new node has caught up, the second change lets it vote in the place of the
   /// old node, so that the number of voters stays the same. If the new node has the address of the
   /// old node, the old node no longer runs, and the first change already removes it.
-  private static ExitCode replace(AdminClient cluster, List<String> words, Report report) {
+  private static Members replace(AdminClient cluster, List<String> words) {
     String newcomer = words.getLast();
-    int equals = newcomer.indexOf('=');
-    if (words.size() != 2 || equals < 0) {
-      return misused("'member replace' needs an old id and ID=HOST:PORT", report);
+
+    if (words.size() != 2 || !newcomer.contains("=")) {
+      throw ClusterException.usage("'member replace' needs an old id and ID=HOST:PORT", "");
     }
     Address wanted = requireAddress(newcomer);
-    String id = newcomer.substring(0, equals);
+    String id = id(newcomer);
     String old = words.getFirst();
     if (id.equals(old)) {
-      return misused("node " + id + " cannot replace itself", report);
+      throw ClusterException.usage("node " + id + " cannot replace itself", "");
     }
     Members now = cluster.members();
     if (now.member(old).isEmpty() && !now.removed().contains(old)) {
-      return report.misused(
+      throw ClusterException.usage(
           "node " + old + " is not a member", "'raftctl member ls' lists the members");
     }
     Optional<Address> address =
         cluster.status().node(old).map(ClusterStatus.Row::address).map(Address::parse);
     List<String> going = address.filter(wanted::isSameAs).isPresent() ? List.of(old) : List.of();
     cluster.changeMembers(new Members.Change(List.of(newcomer), List.of(), going));
-    return promote(cluster, new Members.Change(List.of(), List.of(id), List.of(old)), report);
+    return promote(cluster, List.of(id), List.of(old));
   }
 
   /// Refuses new addresses for members that run elsewhere. A running node enters its own address in
@@ -131,9 +134,11 @@ public final class MemberCommand extends Subcommand {
             .toList();
     for (String word : words) {
       Address wanted = requireAddress(word);
-      boolean isName = !wanted.host().matches("[0-9.]+|.*:.*");
-      if (isName || wanted.isAnyHost() || known.stream().anyMatch(wanted::isSameAs)) {
-        continue; // It may be no new address, or the leader refuses it.
+      // A name may stand for the present address. The leader itself refuses 0.0.0.0, and the
+      // address
+      // of another member.
+      if (wanted.hasHostName() || wanted.isAnyHost() || known.stream().anyMatch(wanted::isSameAs)) {
+        continue;
       }
       ClusterStatus.Row node =
           status.node(id(word)).filter(ClusterStatus.Row::reachable).orElse(null);
@@ -173,14 +178,14 @@ public final class MemberCommand extends Subcommand {
 
   /// Learners can vote once they have caught up. A learner that does not catch up is usually not
   /// running. The error then says how to start it.
-  private static ExitCode promote(AdminClient cluster, Members.Change change, Report report) {
+  private static Members promote(AdminClient cluster, List<String> ids, List<String> replaced) {
     ClusterStatus status = cluster.status();
     try {
-      return print(cluster.changeMembers(change), report);
+      return cluster.changeMembers(new Members.Change(List.of(), ids, replaced));
     } catch (ClusterException e) {
       ErrorCode code = e.problem().code();
       Optional<ClusterStatus.Row> silent =
-          change.promote().stream()
+          ids.stream()
               .flatMap(id -> status.node(id).stream())
               .filter(node -> !node.reachable())
               .findFirst();
@@ -215,17 +220,12 @@ public final class MemberCommand extends Subcommand {
                     : " --tls-ca FILE --tls-cert FILE --tls-key FILE"));
   }
 
-  private static ExitCode misused(String message, Report report) {
-    return report.misused(message, "see 'raftctl member --help'");
-  }
-
-  private static ExitCode print(Members members, Report report) {
+  private static Table table(Members members) {
     Table table = new Table("ID", "ADDRESS", "MEMBER");
     for (Members.Member member : members.members()) {
-      String address = member.address();
-      table.row(member.id(), address == null ? "-" : address, member.kind().text());
+      table.row(
+          member.id(), Objects.requireNonNullElse(member.address(), "-"), member.kind().text());
     }
-    report.print(table, members.json());
-    return ExitCode.DONE;
+    return table;
   }
 }

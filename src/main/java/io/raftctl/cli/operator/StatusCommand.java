@@ -12,6 +12,7 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
+import io.raftctl.client.ClusterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -65,17 +66,17 @@ public final class StatusCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) throws IOException {
     AdminClient cluster = client.admin(report.console());
-    return Options.isSet(watch) ? watch(cluster, report) : once(cluster, report);
-  }
-
-  private static ExitCode once(AdminClient cluster, Report report) {
+    if (Options.isSet(watch)) {
+      watch(cluster, report);
+      return ExitCode.DONE;
+    }
     ClusterStatus status = cluster.status();
     show(status, report);
     return status.leader() == null ? ExitCode.NEGATIVE : ExitCode.DONE;
   }
 
   /// Ends with the process, or when the output is closed.
-  private ExitCode watch(AdminClient cluster, Report report) {
+  private void watch(AdminClient cluster, Report report) {
     Duration pause = Options.valueOr(interval, Duration.ofSeconds(1));
     String repaint = !report.json() && Console.hasTerminal() ? REPAINT : "";
     while (!report.console().isClosed()) {
@@ -88,14 +89,10 @@ public final class StatusCommand extends Subcommand {
         report.fail(e.problem());
       }
       report.console().out().flush();
-      try {
-        Thread.sleep(pause);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt(); // Also ends a `repeat` of the prompt.
-        return ExitCode.DONE;
+      if (!ClusterClient.pause(pause)) {
+        return; // The interrupt also ends a `repeat` of the prompt.
       }
     }
-    return ExitCode.DONE;
   }
 
   private static void show(ClusterStatus status, Report report) {

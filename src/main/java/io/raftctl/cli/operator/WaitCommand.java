@@ -7,7 +7,6 @@ import io.raftctl.api.Convergence;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
@@ -18,7 +17,7 @@ import io.raftctl.client.Endpoints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -33,7 +32,6 @@ public final class WaitCommand extends Subcommand {
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
   private static final long PAUSE_MILLIS = 50;
-  private static final Pattern INDEX = Pattern.compile("index:([0-9]{1,18})");
 
   private final PositionalParamSpec condition =
       syntax.parameter("0", "1", "CONDITION", "leader, converged or index:N.");
@@ -60,12 +58,7 @@ public final class WaitCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) throws IOException, InterruptedException {
     String wanted = condition.getValue();
-    Check check =
-        switch (wanted) {
-          case "leader" -> WaitCommand::leader;
-          case "converged" -> converged(new Convergence());
-          default -> applied(index(wanted));
-        };
+    Function<ClusterStatus, @Nullable JsonObject> check = check(wanted);
     Endpoints endpoints = client.endpoints(report.console());
     Duration timeout = client.timeout(endpoints);
     Duration statusMax = STATUS_TIMEOUT.multipliedBy(endpoints.slow());
@@ -74,7 +67,7 @@ public final class WaitCommand extends Subcommand {
     while (true) {
       Duration left = deadline.atMost(statusMax).remaining();
       try {
-        JsonObject reached = check.of(new AdminClient(endpoints, left).status());
+        JsonObject reached = check.apply(new AdminClient(endpoints, left).status());
         answered = true;
         if (reached != null) {
           print(reached, report);
@@ -101,39 +94,27 @@ public final class WaitCommand extends Subcommand {
     return deadline.remaining().toMillis() < 2 * PAUSE_MILLIS;
   }
 
-  /// A condition for a cluster.
-  private interface Check {
-    /// The state that was reached, or null if it is not reached yet.
-    @Nullable JsonObject of(ClusterStatus status);
-  }
-
-  private static long index(String wanted) {
-    var index = INDEX.matcher(wanted);
-    if (!index.matches()) {
+  /// A check that returns the state that was reached, or null if it is not reached yet.
+  private static Function<ClusterStatus, @Nullable JsonObject> check(String wanted) {
+    if (wanted.equals("leader")) {
+      return status ->
+          status.leader() == null
+              ? null
+              : JsonData.of("leader", status.leader()).and("term", status.term());
+    }
+    if (wanted.equals("converged")) {
+      Convergence goal = new Convergence();
+      return status ->
+          goal.reached(status.observation(), List.of()) ? at(goal.index(), goal.term()) : null;
+    }
+    if (!wanted.matches("index:[0-9]{1,18}")) {
       throw ClusterException.usage(
           "'" + wanted + "' is not a condition", "use leader, converged or index:N");
     }
-    return Long.parseLong(index.group(1));
-  }
-
-  private static @Nullable JsonObject leader(ClusterStatus status) {
-    return status.leader() == null
-        ? null
-        : JsonData.of("leader", status.leader()).and("term", status.term());
-  }
-
-  private static Check converged(Convergence convergence) {
-    return status ->
-        convergence.reached(status.observation(), List.of())
-            ? at(convergence.index(), convergence.term())
-            : null;
-  }
-
-  private static Check applied(long index) {
+    long index = Long.parseLong(wanted.substring("index:".length()));
     return status -> {
-      Observation observation = status.observation();
-      List<String> nodes = observation.answers().stream().map(NodeReport::id).toList();
-      return observation.caughtUp(nodes, index) ? at(index, status.term()) : null;
+      List<String> nodes = status.reports().stream().map(NodeReport::id).toList();
+      return status.observation().caughtUp(nodes, index) ? at(index, status.term()) : null;
     };
   }
 

@@ -40,7 +40,7 @@ final class KeyText {
 
   /// Adds a list of the keys that are text. If there are others, they go to a second list, in
   /// base64.
-  static void add(String field, Stream<Bytes> keys, JsonObject json) {
+  static void addKeys(Stream<Bytes> keys, JsonObject json) {
     JsonArray texts = new JsonArray();
     JsonArray others = new JsonArray();
     for (Bytes key : keys.toList()) {
@@ -51,9 +51,9 @@ final class KeyText {
         others.add(Base64.getEncoder().encodeToString(key.toArray()));
       }
     }
-    json.put(field, texts);
+    json.put("keys", texts);
     if (!others.isEmpty()) {
-      json.put(field + "Base64", others);
+      json.put("keysBase64", others);
     }
   }
 

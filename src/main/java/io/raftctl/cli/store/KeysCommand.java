@@ -57,8 +57,7 @@ public final class KeysCommand extends Subcommand {
     List<Bytes> exact = Submission.mayBeAltered(reply) ? exact(reply, cluster) : null;
     if (report.json()) {
       JsonObject json = new JsonObject();
-      KeyText.add(
-          "keys",
+      KeyText.addKeys(
           exact == null ? reply.lines().map(CommandText::unquote).map(Bytes::of) : exact.stream(),
           json);
       report.line(read.addPlace(json));

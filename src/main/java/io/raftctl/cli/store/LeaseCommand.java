@@ -26,7 +26,6 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `lease`: creates, renews, ends and lists leases.
 public final class LeaseCommand extends Subcommand {
-  private static final String ADVICE = "see 'raftctl lease --help'";
 
   private final PositionalParamSpec action =
       syntax.choice("ACTION", List.of("grant", "keepalive", "revoke", "ls"), "");
@@ -63,7 +62,7 @@ public final class LeaseCommand extends Subcommand {
     String wanted = action.getValue();
     if (!wanted.equals("ls") && given.size() != 1) {
       String one = wanted.equals("grant") ? "time, such as 30s" : "id of a lease";
-      return report.misused("'lease %s' needs one %s".formatted(wanted, one), ADVICE);
+      throw ClusterException.usage("'lease %s' needs one %s".formatted(wanted, one), "");
     }
     if (!wanted.equals("keepalive")) {
       Options.refuse(action, "use it with 'lease keepalive'", once);
@@ -154,7 +153,7 @@ public final class LeaseCommand extends Subcommand {
             JsonData.of("lease", KeyJson.lease(id))
                 .and("secondsLeft", lease.left())
                 .and("ttlSeconds", lease.ttl());
-        KeyText.add("keys", lease.keys().stream(), json);
+        KeyText.addKeys(lease.keys().stream(), json);
         report.line(json);
       } else {
         String keys =

@@ -100,8 +100,7 @@ public final class PutCommand extends Subcommand {
     try (InputStream in = Files.newInputStream(console.directory().resolve(name))) {
       return Bytes.wrap(in.readNBytes(CommandSize.BYTES_MAX + 1));
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot read " + name + ": " + FileErrors.reason(e), "name a readable file");
+      throw FileErrors.failed("cannot read " + name, e, "name a readable file");
     }
   }
 

@@ -3,7 +3,6 @@ package io.raftctl.cli.store;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.ClientOptions;
-import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
@@ -51,8 +50,7 @@ public final class TxnCommand extends Subcommand {
   @Override
   public ExitCode run(Report report) throws IOException {
     StoreClient store = new StoreClient(client.client(report.console()));
-    String text = input(report);
-    Request.Txn txn = Options.read(() -> TxnText.parse(text));
+    Request.Txn txn = TxnText.parse(input(report));
     try {
       RequestRules.check(txn, RequestRules.OPERATIONS_MAX);
     } catch (StoreException e) {

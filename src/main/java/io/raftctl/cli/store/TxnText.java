@@ -4,7 +4,9 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.Json;
+import io.raftctl.cli.command.Options;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Request;
@@ -18,12 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a transaction that is written in JSON (docs/use/store.md). Unknown fields are refused.
 /// Otherwise a misspelled `if` would be ignored, and the transaction would run without its
-/// conditions.
-///
-/// All methods throw an [IllegalArgumentException] for wrong text. Its message may end with advice,
-/// after the last semicolon.
+/// conditions. All methods throw a [ClusterException] for wrong text.
 final class TxnText {
-  private static final String ADVICE = "; see 'raftctl txn --help'";
 
   private static final Map<String, Request.Relation> RELATIONS =
       Map.of(
@@ -42,17 +40,15 @@ final class TxnText {
 
   static Request.Txn parse(String text) {
     if (text.isBlank()) {
-      throw new IllegalArgumentException("standard input has no transaction" + ADVICE);
+      throw ClusterException.usage("standard input has no transaction", "");
     }
     try {
       return txn(JsonParser.object().from(text));
     } catch (JsonParserException e) {
-      throw new IllegalArgumentException(
-          "the transaction is not a JSON object: see line %d, column %d%s"
-              .formatted(e.getLinePosition(), e.getCharPosition(), ADVICE),
-          e);
+      String place = "line " + e.getLinePosition() + ", column " + e.getCharPosition();
+      throw ClusterException.usage("the transaction is not a JSON object: see " + place, "");
     } catch (StackOverflowError e) {
-      throw new IllegalArgumentException("the transaction is nested too deeply; flatten it", e);
+      throw ClusterException.usage("the transaction is nested too deeply", "flatten it");
     }
   }
 
@@ -164,7 +160,7 @@ final class TxnText {
       return 0;
     }
     if (id instanceof String text) {
-      return StoreOptions.parseLease(text);
+      return Options.read(() -> StoreOptions.parseLease(text));
     }
     throw wrong("'lease' must be a string, as 'raftctl lease ls' prints it", json);
   }
@@ -193,7 +189,7 @@ final class TxnText {
   private static List<JsonObject> objects(JsonObject json, String field) {
     List<JsonObject> objects = json.has(field) ? Json.objects(json, field) : List.of();
     if (objects == null) {
-      throw new IllegalArgumentException("'" + field + "' must be a list of objects" + ADVICE);
+      throw ClusterException.usage("'" + field + "' must be a list of objects", "");
     }
     return objects;
   }
@@ -207,7 +203,7 @@ final class TxnText {
     }
   }
 
-  private static IllegalArgumentException wrong(String why, JsonObject where) {
-    return new IllegalArgumentException(why + ": " + JsonWriter.string(where) + ADVICE);
+  private static ClusterException wrong(String why, JsonObject where) {
+    return ClusterException.usage(why + ": " + JsonWriter.string(where), "");
   }
 }

@@ -82,24 +82,15 @@ final class StreamSubmission {
   /// Whether a printed reply may lack the exact bytes of a value.
   private boolean altered;
 
-  private StreamSubmission(StreamClient client, Report report) {
+  StreamSubmission(StreamClient client, Report report) {
     this.client = client;
     this.report = report;
   }
 
-  static ExitCode run(StreamClient client, Report report) throws IOException {
-    try (client) {
-      return new StreamSubmission(client, report).run();
-    }
-  }
-
-  private ExitCode run() throws IOException {
+  ExitCode run() throws IOException {
     Thread.ofPlatform().daemon().name("standard input").start(this::read);
     try {
-      IOException failure = print();
-      if (failure != null) {
-        throw failure;
-      }
+      print();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -175,11 +166,14 @@ final class StreamSubmission {
 
   /// Prints replies until the input has ended, or, after a failure, until all sent commands have
   /// their outcome. The thread that reads may still wait for a line then.
-  private @Nullable IOException print() throws InterruptedException {
+  private void print() throws IOException, InterruptedException {
     while (!(stopped && lines.isEmpty()) && !closed) {
       Line line = next();
+      if (line.failure != null) {
+        throw line.failure;
+      }
       if (line.number() == 0) {
-        return line.failure();
+        return;
       }
       print(line);
     }
@@ -187,7 +181,6 @@ final class StreamSubmission {
     for (Line line = lines.poll(); line != null && line.number() > 0; line = lines.poll()) {
       print(line);
     }
-    return null;
   }
 
   /// Waits for the next line. Its sender may be waiting for the replies so far.

@@ -6,8 +6,6 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome.Done;
-import io.raftctl.client.Outcome.Indeterminate;
-import io.raftctl.client.Outcome.NotApplied;
 
 /// Submits one command and prints its outcome.
 ///
@@ -23,21 +21,12 @@ public final class Submission {
   private Submission() {}
 
   public static ExitCode submit(ClusterClient cluster, String command, Report report) {
-    return switch (cluster.submit(command)) {
-      case Done done -> {
-        print(done, report);
-        yield done.ok() ? ExitCode.DONE : ExitCode.NEGATIVE;
-      }
-      case NotApplied no -> report.fail(no.problem());
-      case Indeterminate unknown -> report.fail(unknown.problem());
-    };
-  }
-
-  private static void print(Done done, Report report) {
+    Done done = cluster.submit(command).orThrow();
     report.print(done.reply(), json(done));
     if (mayBeAltered(done.reply())) {
       warn(report);
     }
+    return done.ok() ? ExitCode.DONE : ExitCode.NEGATIVE;
   }
 
   /// Whether a reply may lack the exact bytes of a key or a value.

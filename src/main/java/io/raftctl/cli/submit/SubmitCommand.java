@@ -49,8 +49,10 @@ public final class SubmitCommand extends Subcommand {
             "run the command from a shell");
       }
       Endpoints cluster = client.endpoints(report.console());
-      StreamClient stream = StreamClient.stoppingAtFirstFailure(cluster, client.timeout(cluster));
-      return StreamSubmission.run(stream, report);
+      try (StreamClient stream =
+          StreamClient.stoppingAtFirstFailure(cluster, client.timeout(cluster))) {
+        return new StreamSubmission(stream, report).run();
+      }
     }
     String text = arguments.size() == 1 ? arguments.getFirst() : CommandText.join(arguments);
     return Submission.submit(client.client(report.console()), text, report);

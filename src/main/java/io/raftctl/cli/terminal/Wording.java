@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 /// If a command was given endpoints, its messages recommend other commands with the same endpoints,
 /// certificates and access token. Without them, `raftctl outcome` might ask another cluster. That
 /// cluster does not know the request, and would wrongly call a retry safe.
-public final class Wording {
+///
+/// @param verbs matches `raftctl ` before a verb of the prompt; null in a shell
+/// @param options gives the options of a recommended command, as for [#at]; null for none
+public record Wording(@Nullable Pattern verbs, @Nullable UnaryOperator<String> options) {
   /// For a reader at a shell.
   public static final Wording SHELL = new Wording(null, null);
 
@@ -29,16 +32,6 @@ public final class Wording {
       Pattern.compile(
           "(?<![\\w/.-])raftctl ([a-z-]++)(?! --help)(?!\\w)(?=((?: [a-z]++)?(?:"
               + " [0-9a-f]{8}\\b)?))");
-
-  private final @Nullable Pattern verbs;
-
-  /// Returns the options that a recommended command gets, as for [#at]. Null if none gets any.
-  private final @Nullable UnaryOperator<String> options;
-
-  private Wording(@Nullable Pattern verbs, @Nullable UnaryOperator<String> options) {
-    this.verbs = verbs;
-    this.options = options;
-  }
 
   /// For a reader at a prompt that has these verbs.
   public static Wording prompt(Collection<String> verbs) {
@@ -57,23 +50,21 @@ public final class Wording {
 
   /// The text with the commands as its reader types them. Lines with shell syntax keep `raftctl`.
   public String of(String general) {
-    UnaryOperator<String> given = options;
     String text =
-        given == null || general.contains(" -e ")
+        options == null || general.contains(" -e ")
             ? general
             : COMMAND
                 .matcher(general)
                 .replaceAll(
                     it ->
                         Matcher.quoteReplacement(
-                            it.group() + given.apply(it.group(1) + it.group(2))));
-    Pattern named = verbs;
-    if (named == null) {
+                            it.group() + options.apply(it.group(1) + it.group(2))));
+    if (verbs == null) {
       return text;
     }
     return text.lines()
             .map(
-                line -> SHELL_ONLY.matcher(line).find() ? line : named.matcher(line).replaceAll(""))
+                line -> SHELL_ONLY.matcher(line).find() ? line : verbs.matcher(line).replaceAll(""))
             .collect(Collectors.joining("\n"))
         + (text.endsWith("\n") ? "\n" : "");
   }

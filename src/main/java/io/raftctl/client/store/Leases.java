@@ -8,16 +8,12 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The leases of a cluster.
-public final class Leases {
-  private final StoreClient store;
-
-  public Leases(StoreClient store) {
-    this.store = store;
-  }
+public record Leases(StoreClient store) {
 
   /// A request for a lease, with a new id.
   ///
@@ -86,8 +82,6 @@ public final class Leases {
   }
 
   private static JsonObject id(long lease) {
-    JsonObject request = new JsonObject();
-    request.put("ID", String.valueOf(lease));
-    return request;
+    return new JsonObject(Map.of("ID", String.valueOf(lease)));
   }
 }

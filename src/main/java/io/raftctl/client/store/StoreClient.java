@@ -8,8 +8,6 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.NodeClient;
 import io.raftctl.client.Outcome.Done;
-import io.raftctl.client.Outcome.Indeterminate;
-import io.raftctl.client.Outcome.NotApplied;
 import io.raftctl.client.logic.Retries;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.request.Bytes;
@@ -52,12 +50,7 @@ public final class StoreClient {
   public Written write(Request request) {
     ClusterClient series = cluster.series();
     requireStore(series, false);
-    Done done =
-        switch (series.submit(RequestFormat.encode(request))) {
-          case Done applied -> applied;
-          case NotApplied no -> throw new ClusterException(no.problem());
-          case Indeterminate unknown -> throw new ClusterException(unknown.problem());
-        };
+    Done done = series.submit(RequestFormat.encode(request)).orThrow();
     try {
       return new Written(done, ResultFormat.decode(new Reply(done.ok(), done.reply())));
     } catch (StoreException refusal) {

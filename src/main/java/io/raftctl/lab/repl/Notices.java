@@ -54,7 +54,8 @@ final class Notices {
     if (viewsWithoutLeader >= VIEWS_UNTIL_LOST && !quorumLost && !view.majorityIsConnected()) {
       quorumLost = true;
       notices.add(
-          "quorum lost: no majority of the " + view.size() + " nodes is running and connected");
+          "quorum lost: no majority of the %d nodes is running and connected"
+              .formatted(view.voters().size()));
     }
   }
 }

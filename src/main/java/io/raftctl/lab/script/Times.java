@@ -38,15 +38,19 @@ public final class Times {
     if (!shape.matches()) {
       return Optional.empty();
     }
+    return Optional.of(Duration.of(micros(shape.group(1), shape.group(2)), ChronoUnit.MICROS));
+  }
+
+  /// The microseconds of a decimal number of `ms`, `s`, `m` or `h`.
+  public static long micros(String number, String unit) {
     long unitMicros =
-        switch (shape.group(2)) {
+        switch (unit) {
           case "ms" -> 1_000;
           case "s" -> 1_000_000;
           case "m" -> 60_000_000;
           default -> 3_600_000_000L;
         };
-    BigDecimal micros = new BigDecimal(shape.group(1)).multiply(BigDecimal.valueOf(unitMicros));
-    return Optional.of(Duration.of(micros.longValueExact(), ChronoUnit.MICROS));
+    return new BigDecimal(number).multiply(BigDecimal.valueOf(unitMicros)).longValue();
   }
 
   /// Uses seconds for whole seconds.

@@ -52,13 +52,13 @@ public record NodeProbe(Duration timeout, ClientCredentials credentials) {
 
   /// Heals every link at the node.
   public void unblock(String address) {
-    var _ = at(address).setLinks(false, Map.of());
+    var _ = at(address).setLinks(false, Map.of(), null);
   }
 
   /// Heals one direction of one link at the node. It stays cut while all links of the node are cut,
   /// as the answer says.
   public BlockedLinks unblock(String address, String from, String to) {
-    return at(address).setLinks(false, Map.of("from", from, "to", to));
+    return at(address).setLinks(false, Map.of("from", from, "to", to), null);
   }
 
   /// The number of messages that the node has dropped because their link was cut; nothing if it
