@@ -2,13 +2,20 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.security.CertificateAuthority;
+import io.raftctl.security.CertifiedName;
+import io.raftctl.security.TlsFiles;
+import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,8 +26,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +140,19 @@ class PromptCommandLineTest {
   }
 
   @Test
+  void checkRefusesWrongArgumentsWithoutOutput() {
+    prompt.check(List.of("block", "1", "--for", "1s"));
+
+    ClusterException refusal =
+        catchThrowableOfType(ClusterException.class, () -> prompt.check(List.of("status", "x")));
+
+    assertThat(refusal.problem())
+        .isEqualTo(
+            new Problem(ErrorCode.USAGE, "status: unexpected argument 'x'", "see 'status --help'"));
+    assertThat(said()).isEmpty();
+  }
+
+  @Test
   void hintsOfANodeFitThePrompt() throws IOException {
     Reply refusal =
         new Reply.Json(
@@ -182,6 +204,33 @@ class PromptCommandLineTest {
       assertThat(prompt(other).run(List.of("put", "a", "1"), endpoints, 1, null))
           .as(said())
           .isZero();
+    }
+  }
+
+  /// The node reads a request only from a client that presents a certificate of its authority.
+  @Test
+  void benchUsesTheCertificatesOfThePromptsCluster(@TempDir Path folder) throws IOException {
+    CertifiedName names = CertifiedName.ofNode("1", List.of("127.0.0.1"));
+    CertificateAuthority.create(folder).issue("1", names, Duration.ofDays(1));
+    TlsFiles files =
+        new TlsFiles(folder.resolve("1.crt"), folder.resolve("1.key"), folder.resolve("ca.crt"));
+    TlsIdentity identity = TlsIdentity.load(files, _ -> {});
+    SSLServerSocket port =
+        (SSLServerSocket)
+            identity
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    port.setNeedClientAuth(true);
+
+    try (ScriptedNode node = ScriptedNode.start(port, _ -> ScriptedNode.error(403, "denied"))) {
+      String endpoint = node.endpoint().toString();
+
+      int code = prompt.run(List.of("bench", "-e", endpoint), List.of(endpoint), 1, identity);
+
+      assertThat(said()).isEqualTo("raftctl: it is denied; do better\n");
+      assertThat(code).isEqualTo(ExitCode.DENIED.code());
+      assertThat(node.count("GET /v1/status")).isPositive();
     }
   }
 
