@@ -8,8 +8,9 @@
 /// Exchange -> SingleRequest                one HTTP request to an Address
 /// ```
 ///
-/// Read [io.raftctl.api.Problem] first. The package also has other code that both sides need: the
-/// choice of an id for a new node, and the atomic replacement of a file.
+/// Read [io.raftctl.api.Problem] first. A [io.raftctl.api.ClusterException] carries one. The
+/// package also has other code that both sides need, such as limits, tables, the choice of an id
+/// for a new node, and the errors and the atomic replacement of files.
 ///
 /// The package imports only `security`, for TLS and access tokens, and `raft.role`.
 @NullMarked

@@ -38,14 +38,11 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /// `train-cache`: runs typical commands once, so that the JVM can record the classes that they
@@ -122,7 +119,7 @@ final class TrainCacheCommand extends Subcommand {
     } catch (ClusterException e) {
       return report.failed(String.valueOf(e.getMessage()), "");
     } finally {
-      delete(data);
+      ClusterDirectory.deleteTree(data);
     }
   }
 
@@ -198,13 +195,7 @@ final class TrainCacheCommand extends Subcommand {
 
   private static void trainForCommands(Path data, boolean tls) {
     ClusterPlan plan =
-        new ClusterPlan(
-                "train",
-                new ClusterDirectory(data.resolve("cluster")),
-                OptionalInt.of(1),
-                OptionalInt.empty(),
-                true,
-                false)
+        ClusterPlan.temporary("train", new ClusterDirectory(data.resolve("cluster")), 1)
             .searchingFrom(Ports.anyBase()); // The usual ports are left to the user's clusters.
     ClusterRegistry registry = new ClusterRegistry(data.resolve("registry"));
     try (LocalCluster cluster =
@@ -274,13 +265,5 @@ final class TrainCacheCommand extends Subcommand {
         nowhere,
         Map.of(Endpoints.VARIABLE, endpoint),
         directory);
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
   }
 }

@@ -146,7 +146,6 @@ public record Endpoints(
             switch (source) {
               case DEFAULT_SOURCE -> nameOne();
               case PROMPT_SOURCE -> "'start all' starts the nodes that do not run";
-
               default -> "check that the nodes run, and that " + source + " has their addresses";
             });
   }

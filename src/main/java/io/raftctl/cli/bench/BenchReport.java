@@ -8,7 +8,7 @@ import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.ClusterTimes;
 import io.raftctl.lab.benchmark.CommandTimes;
-import io.raftctl.lab.benchmark.Timings;
+import io.raftctl.lab.benchmark.Spread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 ///
 /// @param name of the benchmark
 record BenchReport(Report report, String name) {
-  ExitCode timings(Timings timings) {
+  ExitCode timings(List<Duration> timings) {
     report.print(table(Map.of(name, timings)), add(timings, JsonData.of("bench", name)));
     return ExitCode.DONE;
   }
@@ -51,27 +51,32 @@ record BenchReport(Report report, String name) {
   }
 
   /// The rows are in the order of their names.
-  private static Table table(Map<String, Timings> rows) {
+  private static Table table(Map<String, List<Duration>> rows) {
     Table table = new Table("", "RUNS", "MEDIAN MS", "MIN MS", "MAX MS");
-    for (Map.Entry<String, Timings> row : new TreeMap<>(rows).entrySet()) {
-      Timings timings = row.getValue();
+    for (Map.Entry<String, List<Duration>> row : new TreeMap<>(rows).entrySet()) {
+      Spread millis = spread(row.getValue());
       table.row(
           row.getKey(),
-          timings.all().size(),
-          "%.0f".formatted(millis(timings.median())),
-          "%.0f".formatted(millis(timings.min())),
-          "%.0f".formatted(millis(timings.max())));
+          row.getValue().size(),
+          "%.0f".formatted(rounded(millis.median())),
+          "%.0f".formatted(rounded(millis.min())),
+          "%.0f".formatted(rounded(millis.max())));
     }
     return table;
   }
 
-  private static JsonObject add(Timings timings, JsonObject json) {
-    json.put("runs", timings.all().size());
-    json.put("medianMillis", millis(timings.median()));
-    json.put("minMillis", millis(timings.min()));
-    json.put("maxMillis", millis(timings.max()));
-    json.put("millis", timings.all().stream().map(BenchReport::millis).toList());
+  private static JsonObject add(List<Duration> timings, JsonObject json) {
+    Spread millis = spread(timings);
+    json.put("runs", timings.size());
+    json.put("medianMillis", rounded(millis.median()));
+    json.put("minMillis", rounded(millis.min()));
+    json.put("maxMillis", rounded(millis.max()));
+    json.put("millis", timings.stream().map(BenchReport::millis).toList());
     return json;
+  }
+
+  private static Spread spread(List<Duration> timings) {
+    return Spread.of(timings, time -> time.toNanos() / 1e6);
   }
 
   static double millis(Duration time) {

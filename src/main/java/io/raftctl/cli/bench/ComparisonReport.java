@@ -8,8 +8,8 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.Comparison;
-import io.raftctl.lab.benchmark.Comparison.Spread;
 import io.raftctl.lab.benchmark.LoadResult;
+import io.raftctl.lab.benchmark.Spread;
 import java.util.List;
 
 /// Prints the results of a load on two clusters.

@@ -1,10 +1,8 @@
 package io.raftctl.cli.child;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import io.raftctl.lab.cluster.process.ProcessStat;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,11 +50,13 @@ final class GroupSignal implements AutoCloseable {
       return _ -> false;
     }
     long bit = 1L << (shell.exitValue() - SIGNALLED - 1);
-    String group = field(ProcessHandle.current(), "NSpgid:");
+    String group = ProcessStat.status(ProcessHandle.current().pid(), "NSpgid:");
     return process ->
         !group.isEmpty()
-            && field(process, "NSpgid:").equals(group)
-            && (Long.parseUnsignedLong("0" + field(process, "SigIgn:"), 16) & bit) == 0;
+            && ProcessStat.status(process.pid(), "NSpgid:").equals(group)
+            && (Long.parseUnsignedLong("0" + ProcessStat.status(process.pid(), "SigIgn:"), 16)
+                    & bit)
+                == 0;
   }
 
   /// Stops waiting for a signal, and returns whether the group has just got one.
@@ -75,19 +75,6 @@ final class GroupSignal implements AutoCloseable {
     return end != null
         && System.nanoTime() - end < AGE_MAX.toNanos()
         && shell.exitValue() > SIGNALLED;
-  }
-
-  /// A value of `/proc/PID/status`; empty if it is unknown.
-  private static String field(ProcessHandle process, String name) {
-    try {
-      return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"), ISO_8859_1).stream()
-          .filter(line -> line.startsWith(name))
-          .map(line -> line.substring(name.length()).strip())
-          .findFirst()
-          .orElse("");
-    } catch (IOException e) {
-      return "";
-    }
   }
 
   @Override

@@ -34,21 +34,14 @@ public final class BreakCommand extends Subcommand {
   /// @param verb one of [io.raftctl.lab.script.ShellFaults#NAMES]
   public BreakCommand(String verb) {
     this.verb = verb;
-    this.nodes =
+    String description =
         switch (verb) {
-          case "heal" -> null;
           case "delay" ->
-              syntax.parameter(
-                  "0..*",
-                  "1..*",
-                  "NODE",
-                  "An id, leader, follower or all. The last argument is the delay, up to 1m, or"
-                      + " off.");
-          case "partition" ->
-              syntax.parameter(
-                  "0..*", "1..*", "NODE", "An id, leader or follower; '|' separates sides.");
-          default -> syntax.parameter("0..*", "1..*", "NODE", "An id, leader, follower or all.");
+              "An id, leader, follower or all. The last argument is the delay, up to 1m, or off.";
+          case "partition" -> "An id, leader or follower; '|' separates sides.";
+          default -> "An id, leader, follower or all.";
         };
+    this.nodes = verb.equals("heal") ? null : syntax.parameter("0..*", "1..*", "NODE", description);
     this.lasts = TIMED.contains(verb) ? Durations.ofFault(syntax) : null;
     this.target = new LocalClusterOption(syntax);
   }

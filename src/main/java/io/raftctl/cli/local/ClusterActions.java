@@ -30,6 +30,7 @@ record ClusterActions(
     @Nullable String script,
     @Nullable String target) {
   static final List<String> NAMES = List.of("ls", "attach", "stop", "rm");
+  static final String LIST_HINT = "'raftctl local-cluster ls' lists all clusters";
 
   ExitCode run(String action, Report report) throws IOException {
     return switch (action) {
@@ -71,8 +72,7 @@ record ClusterActions(
 
   private ExitCode remove(Report report) {
     if (target == null) {
-      throw ClusterException.usage(
-          "rm needs the name of a cluster", "'raftctl local-cluster ls' lists all clusters");
+      throw ClusterException.usage("rm needs the name of a cluster", LIST_HINT);
     }
     ClusterDescription cluster = one(State.STOPPED, "rm");
     registry.delete(cluster);
@@ -96,10 +96,8 @@ record ClusterActions(
     }
     if (found.isEmpty()) {
       throw target == null
-          ? ClusterException.negative(
-              "no detached cluster is running", "'raftctl local-cluster ls' lists all clusters")
-          : ClusterException.usage(
-              "there is no cluster " + target, "'raftctl local-cluster ls' lists all clusters");
+          ? ClusterException.negative("no detached cluster is running", LIST_HINT)
+          : ClusterException.usage("there is no cluster " + target, LIST_HINT);
     }
     List<ClusterDescription> candidates =
         found.size() == 1 ? found : found.stream().filter(it -> it.state() == usual).toList();

@@ -73,8 +73,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     } catch (NoSuchFileException e) {
       throw ClusterException.local("there is no file " + script, "check the name after " + option);
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot read " + script + ": " + FileErrors.reason(e), "name a readable file");
+      throw FileErrors.failed("cannot read " + script, e, "name a readable file");
     }
   }
 

@@ -82,7 +82,7 @@ final class FaultScript {
     return hasFailed;
   }
 
-  /// The author of a test must not believe that it has survived faults which it has not met.
+  /// Reports lines that did not run. Otherwise a test would seem to have survived their faults.
   private void reportUnfinished() {
     int current = lines.getLineNumber();
     long left = text.lines().skip(current).filter(it -> !ScriptRunner.words(it).isEmpty()).count();

@@ -184,9 +184,7 @@ public final class LocalClusterCommand extends Subcommand {
     return cluster -> {
       state.prepare(cluster);
       program.preparation(console.env()).prepare(cluster);
-      if (Options.isSet(tls)) {
-        new ClusterCertificates(cluster.directory()).create();
-      }
+      ClusterCertificates.preparation(Options.isSet(tls)).prepare(cluster);
     };
   }
 

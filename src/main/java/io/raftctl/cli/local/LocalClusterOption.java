@@ -22,8 +22,6 @@ final class LocalClusterOption {
   /// `with-cluster` sets it to its directory, because its command may use another registry.
   static final String DIRECTORY_VARIABLE = "RAFTCTL_CLUSTER_DIR";
 
-  private static final String LIST_HINT = "'raftctl local-cluster ls' lists all clusters";
-
   private final OptionSpec name;
 
   LocalClusterOption(Syntax syntax) {
@@ -41,7 +39,8 @@ final class LocalClusterOption {
     String named = name.getValue();
     if (named != null) {
       return one(
-          registry.find(named), ClusterException.usage("there is no cluster " + named, LIST_HINT));
+          registry.find(named),
+          ClusterException.usage("there is no cluster " + named, ClusterActions.LIST_HINT));
     }
     Endpoints endpoints =
         Options.read(() -> Endpoints.find(List.of(), console.env(), console.directory()));
@@ -90,7 +89,7 @@ final class LocalClusterOption {
         found.stream().filter(it -> it.detached() || it.state() == State.SUPERVISED).toList();
     if (running.isEmpty()) {
       throw ClusterException.unavailable(
-          "the cluster " + found.getFirst().name() + " is not running", LIST_HINT);
+          "the cluster " + found.getFirst().name() + " is not running", ClusterActions.LIST_HINT);
     }
     if (running.size() > 1) {
       throw ClusterException.usage(

@@ -50,12 +50,7 @@ public record PageOpener(Map<String, String> env) {
   }
 
   private boolean shows(String address) {
-    for (List<String> command : commands(address)) {
-      if (starts(command)) {
-        return true;
-      }
-    }
-    return false;
+    return commands(address).stream().anyMatch(PageOpener::starts);
   }
 
   /// The commands to try, one after the other.

@@ -113,8 +113,7 @@ final class SessionPages implements ClusterPages, AutoCloseable {
               name,
               isComplete ? "" : "; it lacks the last events of nodes that do not answer");
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot write " + name + ": " + FileErrors.reason(e), "choose another file");
+      throw FileErrors.failed("cannot write " + name, e, "choose another file");
     }
   }
 

@@ -85,7 +85,6 @@ public final class FaultsCommand extends Subcommand {
     boolean link = sender != null || receiver != null;
     boolean twice = isForAll && !Options.all(nodes).isEmpty();
     if (link == !words.isEmpty() || (sender == null) != (receiver == null) || twice) {
-
       String takes = block ? "nodes" : "nodes or --all";
       throw ClusterException.usage(
           verb + " needs either " + takes + ", or both --from and --to", "");
@@ -134,7 +133,6 @@ public final class FaultsCommand extends Subcommand {
         }
       } catch (ClusterException e) {
         Problem of = e.problem();
-
         String did =
             of.code() == ErrorCode.INDETERMINATE ? "may have " + verb + "ed" : "did not " + verb;
         problems.add(new Problem(of.code(), did + " " + name + ": " + of.message(), of.hint()));

@@ -101,7 +101,6 @@ public final class MemberCommand extends Subcommand {
   /// old node, the old node no longer runs, and the first change already removes it.
   private static Members replace(AdminClient cluster, List<String> words) {
     String newcomer = words.getLast();
-
     if (words.size() != 2 || !newcomer.contains("=")) {
       throw ClusterException.usage("'member replace' needs an old id and ID=HOST:PORT", "");
     }
@@ -134,9 +133,8 @@ public final class MemberCommand extends Subcommand {
             .toList();
     for (String word : words) {
       Address wanted = requireAddress(word);
-      // A name may stand for the present address. The leader itself refuses 0.0.0.0, and the
-      // address
-      // of another member.
+      // A name may stand for the present address. The leader itself refuses 0.0.0.0 and the
+      // address of another member.
       if (wanted.hasHostName() || wanted.isAnyHost() || known.stream().anyMatch(wanted::isSameAs)) {
         continue;
       }
@@ -151,8 +149,8 @@ public final class MemberCommand extends Subcommand {
     }
   }
 
-  /// Whether the node's address names a host. A node without such an address takes the one that the
-  /// log gets.
+  /// Whether the node's address names a host. A node that listens on 0.0.0.0 uses the address that
+  /// the log has for it.
   private static boolean hasHost(ClusterStatus.Row node) {
     String address = node.address();
     return address != null && !Address.parse(address).isAnyHost();

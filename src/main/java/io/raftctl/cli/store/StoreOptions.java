@@ -31,16 +31,11 @@ final class StoreOptions {
   }
 
   static Long parseLease(String text) {
-    try {
-      long id = text.matches("[0-9A-Fa-f]+") ? Long.parseUnsignedLong(text, 16) : 0;
-      if (id != 0) {
-        return id;
-      }
-    } catch (NumberFormatException e) {
-      // Falls through to the common error message.
+    if (!text.matches("0*[1-9A-Fa-f][0-9A-Fa-f]{0,15}")) { // Not 0, and at most 64 bits.
+      throw new IllegalArgumentException(
+          "'" + text + "' is not the id of a lease, such as 694d5765fc71500b");
     }
-    throw new IllegalArgumentException(
-        "'" + text + "' is not the id of a lease, such as 694d5765fc71500b");
+    return Long.parseUnsignedLong(text, 16);
   }
 
   /// The value of an option for a number or a lease; 0 if it is not given.

@@ -174,7 +174,7 @@ public final class WatchFeed implements AutoCloseable {
     return reply;
   }
 
-  /// Gives the connections these places, and closes one that has none.
+  /// Sets the current and the old connection, and closes any other one.
   @SuppressWarnings("ReferenceEquality")
   private void keep(@Nullable BufferedReader asCurrent, @Nullable BufferedReader asOld) {
     close(current == asCurrent || current == asOld ? null : current);

@@ -11,7 +11,6 @@ import io.raftctl.lab.cluster.process.NodeProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.OptionalInt;
 
 /// Starts temporary clusters for `bench` and `torture`.
 ///
@@ -33,14 +32,7 @@ public record ClusterLauncher(
   public TemporaryCluster start() {
     // The process id makes the name unique among running clusters.
     String name = purpose + "-" + ProcessHandle.current().pid();
-    ClusterPlan plan =
-        new ClusterPlan(
-            name,
-            new ClusterDirectory(parent),
-            OptionalInt.of(nodes),
-            OptionalInt.empty(),
-            true,
-            false);
+    ClusterPlan plan = ClusterPlan.temporary(name, new ClusterDirectory(parent), nodes);
     plan.check(); // Before a directory is created.
     return new TemporaryCluster(
         LocalCluster.start(
@@ -64,9 +56,8 @@ public record ClusterLauncher(
     try {
       return new ClusterDirectory(Files.createTempDirectory(parent, "raftctl-" + purpose + "-"));
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot create a directory in " + parent + ": " + FileErrors.reason(e),
-          "choose another one with --data");
+      throw FileErrors.failed(
+          "cannot create a directory in " + parent, e, "choose another one with --data");
     }
   }
 }

@@ -18,7 +18,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
   public record NodeCost(String id, boolean leads, double cpuPercent) {}
 
   /// Measures the time from the start of a new cluster to its first accepted write, `runs` times.
-  public Timings start(int runs) throws InterruptedException {
+  public List<Duration> start(int runs) throws InterruptedException {
     List<Duration> times = new ArrayList<>();
     for (int run = 0; run < runs; run++) {
       long start = System.nanoTime();
@@ -28,7 +28,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
         times.add(Duration.ofNanos(System.nanoTime() - start));
       }
     }
-    return new Timings(times);
+    return times;
   }
 
   /// Measures how long writes fail after the leader has been killed. Kills the leader `runs` times,
@@ -36,7 +36,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
   ///
   /// The client knows the old leader, so the time includes its search for the new one, as for any
   /// user of the cluster.
-  public Timings failover(int runs) throws InterruptedException {
+  public List<Duration> failover(int runs) throws InterruptedException {
     List<Duration> times = new ArrayList<>();
     try (TemporaryCluster own = clusters.start();
         StreamClient client = new StreamClient(own.endpoints(), FAILOVER_REQUEST_TIMEOUT)) {
@@ -50,7 +50,7 @@ public record ClusterTimes(ClusterLauncher clusters) {
         own.cluster().start(leader);
       }
     }
-    return new Timings(times);
+    return times;
   }
 
   /// Measures the processor time of an unused cluster: heartbeats, ticks, and threads of the JVM.

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /// @param get of `raftctl get KEY`
 /// @param status of `raftctl status`
 /// @param cached whether all runs used the AOT cache for short commands
-public record CommandTimes(Timings get, Timings status, boolean cached) {
+public record CommandTimes(List<Duration> get, List<Duration> status, boolean cached) {
   /// The first runs read the program from the disk, and do not count.
   private static final int UNCOUNTED = 3;
 
@@ -36,9 +36,7 @@ public record CommandTimes(Timings get, Timings status, boolean cached) {
       status.add(time(launcher, endpoints, "status"));
     }
     return new CommandTimes(
-        new Timings(get.subList(UNCOUNTED, get.size())),
-        new Timings(status.subList(UNCOUNTED, status.size())),
-        cached);
+        get.subList(UNCOUNTED, get.size()), status.subList(UNCOUNTED, status.size()), cached);
   }
 
   /// Whether short commands find their AOT cache. This process uses another one.

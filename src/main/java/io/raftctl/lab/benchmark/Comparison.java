@@ -3,8 +3,6 @@ package io.raftctl.lab.benchmark;
 import io.raftctl.api.ClusterException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /// The results of one load on two clusters, in pairs. The runs alternate, so that other work on the
@@ -14,19 +12,6 @@ public record Comparison(List<LoadResult> own, List<LoadResult> other) {
   @FunctionalInterface
   public interface Run {
     LoadResult run() throws InterruptedException;
-  }
-
-  /// The median of some figures, with the lowest and the highest one.
-  public record Spread(double median, double min, double max) {
-    static Spread of(DoubleStream figures) {
-      double[] sorted = figures.sorted().toArray();
-      double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-      return new Spread(median, sorted[0], sorted[sorted.length - 1]);
-    }
-
-    public static Spread of(List<LoadResult> results, ToDoubleFunction<LoadResult> figure) {
-      return of(results.stream().mapToDouble(figure));
-    }
   }
 
   /// @throws ClusterException if no request of a run succeeds, because a ratio would say nothing
@@ -49,8 +34,7 @@ public record Comparison(List<LoadResult> own, List<LoadResult> other) {
 
   /// The requests a second of the own cluster divided by those of the other one, for each pair.
   public Spread ratio() {
-    return Spread.of(
-        IntStream.range(0, own.size())
-            .mapToDouble(pair -> own.get(pair).perSecond() / other.get(pair).perSecond()));
+    List<Integer> pairs = IntStream.range(0, own.size()).boxed().toList();
+    return Spread.of(pairs, pair -> own.get(pair).perSecond() / other.get(pair).perSecond());
   }
 }

@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// requests.
 final class LoadProgress {
   private enum Phase {
-    /// Every key is written once, so that every read finds a value.
-    FILLING,
+    /// For reads, every key is first written once, so that each read finds a value.
     WARMING_UP,
     MEASURING,
     /// No new request is sent.
@@ -18,18 +17,17 @@ final class LoadProgress {
   private final int keys;
   private final AtomicInteger begun = new AtomicInteger();
   private final CountDownLatch unfilled;
-  private volatile Phase phase;
+  private volatile Phase phase = Phase.WARMING_UP;
 
   /// @param keys the number of keys to write before the warm-up
   LoadProgress(int keys) {
     this.keys = keys;
     this.unfilled = new CountDownLatch(keys);
-    this.phase = keys == 0 ? Phase.WARMING_UP : Phase.FILLING;
   }
 
-  /// Returns the next key to write in the filling phase, each key once; -1 if none is left.
+  /// Returns the next key to write before the warm-up, each key once; -1 if none is left.
   int nextUnwritten() {
-    int key = phase != Phase.FILLING || begun.get() >= keys ? keys : begun.getAndIncrement();
+    int key = begun.get() >= keys ? keys : begun.getAndIncrement();
     return key < keys ? key : -1;
   }
 
@@ -40,7 +38,6 @@ final class LoadProgress {
 
   void awaitFilled() throws InterruptedException {
     unfilled.await();
-    phase = Phase.WARMING_UP;
   }
 
   void measure() {

@@ -142,7 +142,9 @@ public final class LoadRun {
   }
 
   private Duration nodesCpu() {
-    return own == null ? Duration.ZERO : own.cpuOfAll();
+    return own == null
+        ? Duration.ZERO
+        : own.cpu().values().stream().reduce(Duration.ZERO, Duration::plus);
   }
 
   private Duration leaderCpu() {

@@ -7,14 +7,12 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.raftctl.lab.cluster.process.ProcessStat;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A cluster that is deleted when it is closed, or when this process ends.
 public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
@@ -36,26 +34,14 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
     return cpu;
   }
 
-  public Duration cpuOfAll() {
-    return cpu().values().stream().reduce(Duration.ZERO, Duration::plus);
-  }
-
   /// The resident memory of each node; empty on a system other than Linux.
   List<Long> residentBytes() {
-    List<Long> bytes = new ArrayList<>();
-    for (NodeDescription node : cluster.description().nodes()) {
-      ProcessIdentity process = node.process();
-      if (process != null) {
-        try {
-          Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
-              .filter(line -> line.startsWith("VmRSS:"))
-              .forEach(line -> bytes.add(Long.parseLong(line.replaceAll("\\D", "")) << 10));
-        } catch (IOException e) {
-          return List.of();
-        }
-      }
-    }
-    return bytes;
+    return cluster.description().nodes().stream()
+        .flatMap(node -> Stream.ofNullable(node.process()))
+        .map(process -> ProcessStat.status(process.pid(), "VmRSS:").replace(" kB", ""))
+        .filter(kibibytes -> !kibibytes.isEmpty())
+        .map(kibibytes -> Long.parseLong(kibibytes) << 10)
+        .toList();
   }
 
   /// Waits until all nodes follow one leader and have all its entries.

@@ -136,8 +136,7 @@ final class ClusterClaim {
 
   private Ports choosePorts(int count, List<ClusterDescription> others, int portsFrom) {
     if (plan.basePort().isEmpty()) {
-      int first =
-          plan.searchFrom().isPresent() ? plan.searchFrom().getAsInt() : Ports.defaultBase();
+      int first = plan.searchFrom().orElseGet(Ports::defaultBase);
       int from = portsFrom >= 0 ? portsFrom : first;
       return Ports.firstFree(from, count, port -> isReserved(port, others));
     }

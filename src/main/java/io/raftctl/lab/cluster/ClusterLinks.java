@@ -1,5 +1,6 @@
 package io.raftctl.lab.cluster;
 
+import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
@@ -74,7 +75,7 @@ public final class ClusterLinks {
   ///
   /// @param groups all nodes, each in one group
   public void partition(List<List<String>> groups) {
-    Changes changes = new Changes();
+    Changes changes = new Changes(null);
     for (List<String> group : groups) {
       changes.cut(group, outside(group, groups));
     }
@@ -105,15 +106,24 @@ public final class ClusterLinks {
     boolean blocked = false;
     for (String receiver : group) {
       if (!receiver.equals(node.id)) {
-        blocked |= probe.unblock(node.address, node.id, receiver).blocked();
+        blocked |= setLink(node, receiver, false, null).blocked();
       }
     }
     if (blocked) {
-      probe.unblock(node.address); // This also heals the links that are to stay cut.
+      healAll(node); // This also heals the links that are to stay cut.
       for (String receiver : others) {
-        probe.block(node.address, node.id, receiver, null);
+        setLink(node, receiver, true, null);
       }
     }
+  }
+
+  /// Cuts or heals one direction. It stays cut while all links of the node are, as the answer says.
+  private BlockedLinks setLink(Node from, String to, boolean cut, @Nullable Duration time) {
+    return probe.at(from.address).setLinks(cut, Map.of("from", from.id, "to", to), time);
+  }
+
+  private void healAll(Node node) {
+    var _ = probe.at(node.address).setLinks(false, Map.of(), null);
   }
 
   /// @param time the length of the cut; null if it lasts until it is healed
@@ -155,9 +165,9 @@ public final class ClusterLinks {
       heal(ownCuts);
       return;
     }
-    Changes changes = new Changes();
+    Changes changes = new Changes(null);
     for (Node node : nodes.get()) {
-      changes.make(node, () -> probe.unblock(node.address));
+      changes.make(node, () -> healAll(node));
     }
   }
 
@@ -166,7 +176,7 @@ public final class ClusterLinks {
     String failure = null;
     for (Direction cut : List.copyOf(cuts)) {
       try {
-        probe.unblock(cut.from.address, cut.from.id, cut.to);
+        setLink(cut.from, cut.to, false, null);
         cuts.remove(cut);
       } catch (ClusterException e) {
         failure = "node " + cut.from.id + ": " + e.getMessage();
@@ -199,7 +209,9 @@ public final class ClusterLinks {
 
   private long dropped(Node node) {
     if (node.state() == NodeProcess.State.RUNNING) {
-      probe.droppedByFault(node.address).ifPresent(count -> dropped.put(node.id, count));
+      probe
+          .status(node.address)
+          .ifPresent(it -> dropped.put(node.id, it.details().droppedByFault()));
     }
     return dropped.getOrDefault(node.id, 0L);
   }
@@ -211,10 +223,6 @@ public final class ClusterLinks {
 
     /// The end of the fault; null if it has none.
     private final @Nullable Deadline end;
-
-    Changes() {
-      this(null);
-    }
 
     Changes(@Nullable Duration time) {
       end = time == null ? null : Deadline.after(time);
@@ -231,7 +239,7 @@ public final class ClusterLinks {
           if (ownCuts != null) {
             ownCuts.add(new Direction(node, receiver));
           }
-          make(node, () -> probe.block(node.address, sender, receiver, timeLeft()));
+          make(node, () -> setLink(node, receiver, true, timeLeft()));
         }
       }
     }

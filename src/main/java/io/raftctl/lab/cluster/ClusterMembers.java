@@ -36,10 +36,10 @@ public final class ClusterMembers {
   private final ClusterDirectory directory;
   private final ReentrantLock lock = new ReentrantLock(); // Held during a change.
 
-  ClusterMembers(LocalCluster cluster, ClusterDirectory directory) {
+  ClusterMembers(LocalCluster cluster) {
     this.cluster = cluster;
     this.listed = cluster.listed();
-    this.directory = directory;
+    this.directory = cluster.directory();
   }
 
   /// Adds a node, and returns once it votes. After a failure the cluster is as before. If it is
@@ -303,9 +303,7 @@ public final class ClusterMembers {
   }
 
   private void stopAndUnlist(List<NodeProcess> leaving) {
-    for (NodeProcess node : leaving) {
-      node.stop();
-    }
+    leaving.forEach(NodeProcess::stop);
     List<String> ids = leaving.stream().map(NodeProcess::id).toList();
     listed.change(description -> description.withFounders().without(ids));
   }

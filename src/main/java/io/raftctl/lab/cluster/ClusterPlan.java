@@ -46,6 +46,12 @@ public record ClusterPlan(
     this(name, directory, nodes, basePort, ephemeral, detached, 1, false, OptionalInt.empty());
   }
 
+  /// A plan for a cluster that ends with this process, and is deleted then.
+  public static ClusterPlan temporary(String name, ClusterDirectory directory, int nodes) {
+    return new ClusterPlan(
+        name, directory, OptionalInt.of(nodes), OptionalInt.empty(), true, false);
+  }
+
   /// The same plan for another directory.
   public ClusterPlan in(ClusterDirectory elsewhere) {
     return new ClusterPlan(

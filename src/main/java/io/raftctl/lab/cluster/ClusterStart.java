@@ -8,7 +8,6 @@ import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.security.ClientCredentials;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -129,9 +128,9 @@ final class ClusterStart {
   private void prepare(ClusterDescription description) {
     preparation.prepare(description);
     plan.directory().clearFaults();
-    List<String> program = plan.directory().programOptions();
-    if (!program.isEmpty()) {
-      ProgramTrial.require(program.get(1), plan.directory().path());
+    String command = plan.directory().program();
+    if (command != null) {
+      ProgramTrial.require(command, plan.directory().path());
     }
   }
 

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.FileErrors;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
@@ -44,7 +45,7 @@ public final class FaultKeeper {
   /// @param faults runs the words of a request, and returns the reply
   public FaultKeeper(LocalCluster cluster, Function<List<String>, JsonObject> faults) {
     this.cluster = cluster;
-    this.directory = new ClusterDirectory(cluster.description().directory());
+    this.directory = cluster.directory();
     this.faults = faults;
     try {
       Files.createDirectories(directory.faults());
@@ -62,18 +63,16 @@ public final class FaultKeeper {
   /// Works until the cluster ends, or until `cluster.json` no longer names this process.
   public void run() {
     boolean isSupervisor = !cluster.description().detached();
-    try {
-      do {
-        Deadline check = Deadline.after(CHECK_INTERVAL);
-        while (!check.isOver() && !cluster.ending()) {
-          work();
-          Thread.sleep(PAUSE);
+    do {
+      Deadline check = Deadline.after(CHECK_INTERVAL);
+      while (!check.isOver() && !cluster.ending()) {
+        work();
+        if (!ClusterClient.pause(PAUSE)) {
+          return;
         }
-        cluster.catchUp();
-      } while (!cluster.ending() && (isSupervisor || isNamed()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+      }
+      cluster.catchUp();
+    } while (!cluster.ending() && (isSupervisor || isNamed()));
   }
 
   private boolean isNamed() {

@@ -58,7 +58,7 @@ public final class FaultRequests {
         String hint = "'raftctl local-cluster ls' shows whether the cluster still runs";
         throw Files.deleteIfExists(request)
             ? ClusterException.unavailable(ended, hint)
-            : ClusterException.indeterminate(ended + ", perhaps after this one", hint);
+            : ClusterException.indeterminate(ended + ", and it may have run this fault", hint);
       }
       return answer;
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.raftctl.lab.cluster;
 
 import io.raftctl.api.AtExit;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Deadline;
 import io.raftctl.api.Members;
 import io.raftctl.api.Observation;
 import io.raftctl.client.AdminClient;
@@ -32,7 +33,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -81,28 +81,25 @@ public final class LocalCluster implements AutoCloseable {
     this.watch = new ClusterWatch(near);
     this.links = new ClusterLinks(this);
     boolean detached = description.detached();
-    this.listed = new ListedNodes(description, registry, node -> process(node, detached));
-    this.members = new ClusterMembers(this, directory);
-    this.timedFaults = new TimedFaults(this, directory);
+    this.listed =
+        new ListedNodes(description, registry, node -> new NodeProcess(node, this, detached));
+    this.members = new ClusterMembers(this);
+    this.timedFaults = new TimedFaults(this);
   }
 
-  private NodeProcess process(NodeDescription node, boolean detached) {
-    Function<ClusterDescription, List<String>> command =
-        now -> {
-          List<String> peerOptions = now.peerOptions(node.id());
-          Path ready = directory.readyFile(node.id());
-          List<String> words =
-              new ArrayList<>(program.command(node, now.cluster(), peerOptions, ready, !detached));
-          words.addAll(now.timeOptions());
-          if (now.paper()) {
-            words.add("--paper");
-          }
-          words.addAll(directory.programOptions());
-          words.addAll(new ClusterCertificates(directory.path()).options(node.id()));
-          return words;
-        };
-    return new NodeProcess(
-        node, directory, credentials(), command, detached, this::onUnexpectedEnd);
+  /// The command line for a start of a node. It may write files that the node needs.
+  List<String> command(NodeDescription node, ClusterDescription now, boolean endsWithParent) {
+    List<String> peerOptions = now.peerOptions(node.id());
+    Path ready = directory.readyFile(node.id());
+    List<String> words =
+        new ArrayList<>(program.command(node, now.cluster(), peerOptions, ready, endsWithParent));
+    words.addAll(now.timeOptions());
+    if (now.paper()) {
+      words.add("--paper");
+    }
+    words.addAll(directory.programOptions());
+    words.addAll(new ClusterCertificates(directory.path()).options(node.id()));
+    return words;
   }
 
   /// Prepares the directory of a cluster before its nodes start.
@@ -151,22 +148,22 @@ public final class LocalCluster implements AutoCloseable {
     return listed.description();
   }
 
-  /// The nodes in `cluster.json`.
+  ClusterDirectory directory() {
+    return directory;
+  }
+
   ListedNodes listed() {
     return listed;
   }
 
-  /// Cuts and heals links between the nodes.
   public ClusterLinks links() {
     return links;
   }
 
-  /// Kills and pauses nodes for a time.
   public TimedFaults timedFaults() {
     return timedFaults;
   }
 
-  /// Changes the members.
   public ClusterMembers members() {
     return members;
   }
@@ -267,7 +264,7 @@ public final class LocalCluster implements AutoCloseable {
       return false;
     }
     try {
-      node.awaitReady(System.nanoTime() + READY_TIMEOUT.toNanos());
+      node.awaitReady(Deadline.after(READY_TIMEOUT));
       return true;
     } catch (ClusterException e) {
       node.kill();
@@ -413,10 +410,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   void startAll() {
-    for (NodeProcess node : nodes()) {
-      launch(node);
-    }
-    long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+    nodes().forEach(this::launch);
+    Deadline deadline = Deadline.after(READY_TIMEOUT);
     ClusterException refusal = null;
     for (NodeProcess node : nodes()) {
       try {
@@ -444,13 +439,14 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Ends all nodes after a failed start. Their log files stay.
   synchronized void abandon() {
-    for (NodeProcess node : nodes()) {
-      node.kill();
-    }
+    nodes().forEach(NodeProcess::kill);
     noteStopped();
   }
 
-  private void onUnexpectedEnd(NodeProcess node, OptionalInt code) {
+  /// Called if a process ends without a request from this session.
+  ///
+  /// @param code its exit code, if that is known
+  void onUnexpectedEnd(NodeProcess node, OptionalInt code) {
     Thread.ofVirtual().name("end of node " + node.id()).start(() -> noteEnd(node, code));
   }
 

@@ -12,7 +12,6 @@ import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
 import io.raftctl.lab.cluster.process.ProcessStat;
 import io.raftctl.lab.cluster.process.Signal;
-import io.raftctl.security.ClientCredentials;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -29,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -132,30 +129,17 @@ public final class NodeProcess {
 
   private final NodeDescription node;
   private final ClusterDirectory directory;
-  private final ClientCredentials credentials;
-  private final Function<ClusterDescription, List<String>> command;
+  private final LocalCluster cluster;
   private final boolean detached;
-  private final BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd;
   private volatile @Nullable Running running;
   private volatile long logStart;
   private volatile boolean logNamed;
 
-  /// @param command gives the command line for a start, and may write files that the node needs
-  /// @param onUnexpectedEnd called if the process ends without a request from this session, with
-  ///   its exit code if that is known
-  NodeProcess(
-      NodeDescription node,
-      ClusterDirectory directory,
-      ClientCredentials credentials,
-      Function<ClusterDescription, List<String>> command,
-      boolean detached,
-      BiConsumer<NodeProcess, OptionalInt> onUnexpectedEnd) {
+  NodeProcess(NodeDescription node, LocalCluster cluster, boolean detached) {
     this.node = node;
-    this.directory = directory;
-    this.credentials = credentials;
-    this.command = command;
+    this.directory = cluster.directory();
+    this.cluster = cluster;
     this.detached = detached;
-    this.onUnexpectedEnd = onUnexpectedEnd;
     takeOver(node.process());
   }
 
@@ -165,7 +149,7 @@ public final class NodeProcess {
 
   /// Injects faults into the node's disk and clock.
   public MachineFaultsClient machine() {
-    return new MachineFaultsClient(node.id(), node.http(), credentials);
+    return new MachineFaultsClient(node.id(), node.http(), cluster.credentials());
   }
 
   public String address() {
@@ -221,9 +205,9 @@ public final class NodeProcess {
   }
 
   /// Starts the process; `awaitReady` waits until it serves.
-  synchronized void start(ClusterDescription cluster) {
+  synchronized void start(ClusterDescription now) {
     assert state() == State.DOWN : "one process a node";
-    List<String> words = command.apply(cluster);
+    List<String> words = cluster.command(node, now, !detached);
     try {
       Files.deleteIfExists(directory.readyFile(id()));
       TimedFaults.forget(directory, id());
@@ -235,7 +219,7 @@ public final class NodeProcess {
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(node.log().toFile()));
       replaceSettings(builder.environment());
-      builder.environment().put(RunningCluster.NAME_VARIABLE, cluster.name());
+      builder.environment().put(RunningCluster.NAME_VARIABLE, now.name());
       Process process = builder.start();
       watch(
           new Running(
@@ -260,14 +244,14 @@ public final class NodeProcess {
   }
 
   /// Waits until the node serves. If the process ends before, the error quotes its last output.
-  void awaitReady(long deadlineNanos) {
+  void awaitReady(Deadline deadline) {
     while (!Files.exists(directory.readyFile(id()))) {
       Running now = alive();
       if (now == null) {
         throw ClusterException.local(
             "node " + id() + " failed to start: " + lastOutput(), logHint());
       }
-      if (System.nanoTime() > deadlineNanos) {
+      if (deadline.isOver()) {
         throw ClusterException.unavailable(
             "node " + id() + " is not ready in time: " + lastOutput(), logHint());
       }
@@ -396,8 +380,7 @@ public final class NodeProcess {
         try {
           now.delayed.getFirst().run();
         } catch (ClusterException e) {
-          ErrorCode code = e.problem().code();
-          if (code == ErrorCode.UNAVAILABLE || code == ErrorCode.INDETERMINATE) {
+          if (e.is(ErrorCode.UNAVAILABLE) || e.is(ErrorCode.INDETERMINATE)) {
             throw e;
           }
           refusal = e;
@@ -466,7 +449,7 @@ public final class NodeProcess {
             code -> {
               started.releaseGuard();
               if (!started.endExpected) {
-                onUnexpectedEnd.accept(this, code);
+                cluster.onUnexpectedEnd(this, code);
               }
             });
   }

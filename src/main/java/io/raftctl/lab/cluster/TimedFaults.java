@@ -23,9 +23,9 @@ public final class TimedFaults {
   private final LocalCluster cluster;
   private final ClusterDirectory directory;
 
-  TimedFaults(LocalCluster cluster, ClusterDirectory directory) {
+  TimedFaults(LocalCluster cluster) {
     this.cluster = cluster;
-    this.directory = directory;
+    this.directory = cluster.directory();
   }
 
   /// Runs the action, which returns false if the node was in the wrong state. If the node is in

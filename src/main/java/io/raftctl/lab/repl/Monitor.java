@@ -1,7 +1,9 @@
 package io.raftctl.lab.repl;
 
 import io.raftctl.api.Observation;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.script.Cluster;
+import java.time.Duration;
 import java.util.List;
 
 /// Observes the cluster a few times a second, on a thread of its own, and reports changes.
@@ -15,8 +17,8 @@ final class Monitor implements AutoCloseable {
   }
 
   // An idle cluster should use little CPU time. A cluster without a leader is observed more often.
-  private static final long CALM_MILLIS = 500;
-  private static final long LEADERLESS_MILLIS = 150;
+  private static final Duration CALM = Duration.ofMillis(500);
+  private static final Duration LEADERLESS = Duration.ofMillis(150);
 
   private final Cluster cluster;
   private final Listener listener;
@@ -55,19 +57,14 @@ final class Monitor implements AutoCloseable {
   }
 
   private void watch() {
-    try {
-      while (true) {
-        Thread.sleep(latest.leader().isPresent() ? CALM_MILLIS : LEADERLESS_MILLIS);
-        latest = cluster.observe();
-        List<String> news = notices.next(latest);
-        String now = notices.leaderInWords();
-        if (!news.isEmpty() || !now.equals(leader)) {
-          leader = now;
-          listener.onChange(now, news);
-        }
+    while (ClusterClient.pause(latest.leader().isPresent() ? CALM : LEADERLESS)) {
+      latest = cluster.observe();
+      List<String> news = notices.next(latest);
+      String now = notices.leaderInWords();
+      if (!news.isEmpty() || !now.equals(leader)) {
+        leader = now;
+        listener.onChange(now, news);
       }
-    } catch (InterruptedException e) {
-      // The session has ended.
     }
   }
 }

@@ -51,7 +51,9 @@ public interface Cluster extends NodeSelector {
   ClusterException unknownVerb(String word, Collection<String> known);
 
   /// Runs one line.
-  Interpreter.Result run(Supplier<Interpreter.Result> line);
+  default Interpreter.Result run(Supplier<Interpreter.Result> line) {
+    return line.get();
+  }
 
   /// Whether a failure has left the cluster unusable, so that the session must end.
   default boolean isBroken() {

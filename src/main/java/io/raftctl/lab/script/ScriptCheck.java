@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -142,11 +141,6 @@ public final class ScriptCheck implements Cluster {
   @Override
   public List<String> ids() {
     return ids;
-  }
-
-  @Override
-  public Interpreter.Result run(Supplier<Interpreter.Result> line) {
-    return line.get();
   }
 
   @Override

@@ -240,7 +240,7 @@ public final class ScriptRunner {
       }
       return complaint;
     } catch (ClusterException e) {
-      return e.problem().message() + "; " + e.problem().hint();
+      return e.problem().line();
     }
   }
 

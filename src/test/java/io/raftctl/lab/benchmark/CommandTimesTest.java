@@ -37,7 +37,7 @@ class CommandTimesTest {
       CommandTimes times = CommandTimes.measure(launcher, endpoints, 1);
 
       assertThat(times.cached()).isEqualTo(cached);
-      assertThat(times.get().all()).hasSize(1);
+      assertThat(times.get()).hasSize(1);
     }
   }
 

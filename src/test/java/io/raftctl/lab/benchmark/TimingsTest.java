@@ -7,27 +7,23 @@ import static org.assertj.core.api.Assertions.within;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// The statistics of durations and latencies.
 class TimingsTest {
   @Test
   void medianIsTheMiddleDuration() {
-    Timings timings = millis(30, 10, 20);
-    assertThat(timings.median()).isEqualTo(Duration.ofMillis(20));
-    assertThat(timings.min()).isEqualTo(Duration.ofMillis(10));
-    assertThat(timings.max()).isEqualTo(Duration.ofMillis(30));
+    assertThat(spread(30, 10, 20)).isEqualTo(new Spread(20, 10, 30));
   }
 
   @Test
   void medianOfAnEvenNumberIsAMean() {
-    assertThat(millis(4, 1, 3, 100).median()).isEqualTo(Duration.ofNanos(3_500_000));
+    assertThat(spread(4, 1, 3, 100).median()).isEqualTo(3.5);
   }
 
   @Test
   void emptyTimingsAreRefused() {
-    assertThatIllegalArgumentException().isThrownBy(() -> new Timings(List.of()));
+    assertThatIllegalArgumentException().isThrownBy(() -> spread());
   }
 
   @Test
@@ -63,7 +59,7 @@ class TimingsTest {
     assertThat(samples.latencies()).isEqualTo(1);
   }
 
-  private static Timings millis(long... millis) {
-    return new Timings(LongStream.of(millis).mapToObj(Duration::ofMillis).toList());
+  private static Spread spread(Integer... figures) {
+    return Spread.of(List.of(figures), figure -> figure);
   }
 }

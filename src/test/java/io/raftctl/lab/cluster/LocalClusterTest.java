@@ -102,7 +102,7 @@ class LocalClusterTest {
   void namesThePortThatIsInUse() throws Exception {
     int port =
         IntStream.iterate(20_001, it -> it + 1)
-            .filter(it -> new Ports(it, 1).free())
+            .filter(it -> new Ports(it, 1).firstTaken(_ -> false) == 0)
             .findFirst()
             .orElseThrow();
     try (ServerSocket taken = listenOn(port)) {

@@ -16,7 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The certificates of a local cluster that uses TLS. They are in the folder `tls` of its
-/// directory, with their authority.
+/// directory, with their authority. They last as long as a new authority, because local clusters
+/// are for tests and nobody renews their certificates.
 public final class ClusterCertificates {
   private static final String CLIENT = "client";
 
@@ -41,22 +42,15 @@ public final class ClusterCertificates {
   }
 
   /// Makes the cluster use TLS from its next start on.
-  public void create() {
+  private void create() {
     if (!exist()) {
       try {
-        issue(
-            CertificateAuthority.create(folder), CLIENT, CertifiedName.ofClient(CLIENT, Set.of()));
+        CertifiedName names = CertifiedName.ofClient(CLIENT, Set.of());
+        CertificateAuthority.create(folder).issue(CLIENT, names, CertificateAuthority.LIFE);
       } catch (IOException e) {
         throw FileErrors.failed("cannot make certificates", e);
       }
     }
-  }
-
-  /// The certificates get the same lifetime as a new authority, because local clusters are for
-  /// tests and nobody renews their certificates.
-  private static void issue(CertificateAuthority authority, String name, CertifiedName names)
-      throws IOException {
-    authority.issue(name, names, CertificateAuthority.LIFE);
   }
 
   /// Makes a new cluster use TLS if that is wanted.
@@ -74,15 +68,13 @@ public final class ClusterCertificates {
     }
     if (!Files.exists(file(node, "crt"))) {
       try {
-        issue(
-            CertificateAuthority.open(folder),
-            node,
-            CertifiedName.ofNode(node, List.of(LocalCluster.HOST, "localhost")));
+        CertifiedName names = CertifiedName.ofNode(node, List.of(LocalCluster.HOST, "localhost"));
+        CertificateAuthority.open(folder).issue(node, names, CertificateAuthority.LIFE);
       } catch (IOException e) {
-        Problem problem = FileErrors.problem(e);
+        Problem problem = FileErrors.problem(e).orHint("restore the files in " + folder);
         throw ClusterException.local(
             "cannot make a certificate for node " + node + ": " + problem.message(),
-            problem.hint().isEmpty() ? "restore the files in " + folder : problem.hint());
+            problem.hint());
       }
     }
     return List.of(

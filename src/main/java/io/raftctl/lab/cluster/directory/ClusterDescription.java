@@ -169,7 +169,7 @@ public record ClusterDescription(
   }
 
   public ClusterDescription withFounders(String others) {
-    return with(ephemeral, others, nodes);
+    return with(supervisor, keeper, detached, ephemeral, others, nodes);
   }
 
   /// The same cluster with this node, which replaces a node with the same id.
@@ -184,16 +184,12 @@ public record ClusterDescription(
   }
 
   public ClusterDescription withNodes(List<NodeDescription> others) {
-    return with(ephemeral, founders, others);
+    return with(supervisor, keeper, detached, ephemeral, founders, others);
   }
 
   /// The same cluster, whose directory is not deleted at the end.
   public ClusterDescription kept() {
-    return with(false, founders, nodes);
-  }
-
-  private ClusterDescription with(boolean ephemeral, String founders, List<NodeDescription> nodes) {
-    return with(supervisor, keeper, detached, ephemeral, founders, nodes);
+    return with(supervisor, keeper, detached, false, founders, nodes);
   }
 
   private ClusterDescription with(

@@ -3,6 +3,7 @@ package io.raftctl.lab.cluster.directory;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.FileErrors;
 import io.raftctl.api.PrivateFiles;
+import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public record ClusterDirectory(Path path) {
   private static final String TEMPORARY = "raftctl-";
-  private static final String DESCRIPTION = "cluster.json";
+  private static final String DESCRIPTION = Endpoints.CLUSTER_FILE;
   private static final String PROGRAM = "program";
 
   /// The content of the file `program` for the built-in store. Release 0.1.0 reads it in the same
@@ -232,9 +233,7 @@ public record ClusterDirectory(Path path) {
             "choose another directory with --data");
       }
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot use the directory " + path + ": " + FileErrors.reason(e),
-          "choose another with --data");
+      throw FileErrors.failed("cannot use the directory " + path, e, "choose another with --data");
     }
     if (!Files.isWritable(path)) {
       throw ClusterException.local(
@@ -245,11 +244,7 @@ public record ClusterDirectory(Path path) {
 
   /// Deletes the directory if it is empty. A directory that another process uses is not empty.
   public void removeIfEmpty() {
-    try {
-      Files.deleteIfExists(path);
-    } catch (IOException e) {
-      // The directory has files, so it stays. The reason of the failed start matters more.
-    }
+    boolean _ = path.toFile().delete(); // The reason of the failed start matters more.
   }
 
   /// The content of `cluster.json`, or nothing if the file is missing.
@@ -373,9 +368,7 @@ public record ClusterDirectory(Path path) {
   public void forget(String node) {
     try {
       Files.deleteIfExists(readyFile(node));
-      if (Files.exists(data(node))) {
-        deleteTree(data(node));
-      }
+      deleteTree(data(node));
     } catch (IOException e) {
       throw FileErrors.failed("cannot remove " + data(node), e);
     }
@@ -425,8 +418,8 @@ public record ClusterDirectory(Path path) {
     }
   }
 
-  /// Another process may delete the same files at the same time.
-  private static void deleteTree(Path root) throws IOException {
+  /// Deletes a file or a folder, if it exists. Another process may delete it at the same time.
+  public static void deleteTree(Path root) throws IOException {
     if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
       for (Path file : list(root)) {
         deleteTree(file);

@@ -27,23 +27,15 @@ import org.jspecify.annotations.Nullable;
 /// The state of a cluster is only in its own `cluster.json`. If the cluster is gone, its entry is
 /// deleted when the list is next read. A running cluster is found without an entry, too, by its
 /// processes ([RunningCluster]).
-public final class ClusterRegistry {
+public record ClusterRegistry(Path folder) {
   // The file lock excludes other processes, and this lock excludes other threads of this process.
   private static final ReentrantLock IN_PROCESS = new ReentrantLock();
 
-  private final Path folder;
-
-  public ClusterRegistry(Path folder) {
-    this.folder = folder;
-  }
+  private static final String FOLDER_HINT = "set XDG_STATE_HOME to a directory that can be written";
 
   /// The registry in `$XDG_STATE_HOME/raftctl/clusters`, by default below `~/.local/state`.
   public static ClusterRegistry ofUser(Map<String, String> environment) {
-    return new ClusterRegistry(folder(environment));
-  }
-
-  static Path folder(Map<String, String> environment) {
-    return stateFolder(environment).resolve("clusters");
+    return new ClusterRegistry(stateFolder(environment).resolve("clusters"));
   }
 
   /// The folder for the registry and the history of the prompt.
@@ -71,9 +63,7 @@ public final class ClusterRegistry {
       if (Thread.currentThread().isInterrupted()) {
         throw ClusterException.unavailable("interrupted", "");
       }
-      throw ClusterException.local(
-          "cannot use " + folder + ": " + FileErrors.reason(e),
-          "set XDG_STATE_HOME to a directory that can be written");
+      throw FileErrors.failed("cannot use " + folder, e, FOLDER_HINT);
     } finally {
       IN_PROCESS.unlock();
     }
@@ -94,7 +84,7 @@ public final class ClusterRegistry {
     for (RunningCluster running : RunningCluster.all()) {
       ClusterDescription cluster = running.description();
       if (cluster.detached()
-          && running.registry().equals(folder)
+          && running.registry().equals(this)
           && clusters.stream().noneMatch(it -> it.cluster().equals(cluster.cluster()))) {
         remember(cluster);
         clusters.add(cluster);
@@ -135,15 +125,12 @@ public final class ClusterRegistry {
     if (found.isEmpty()) {
       for (RunningCluster running : RunningCluster.all()) {
         boolean isNamed = running.description().name().equals(nameOrDirectory);
-        if (running.startedIn().equals(directory)
-            || (isNamed && running.registry().equals(folder))) {
+        if (running.startedIn().equals(directory) || (isNamed && running.registry().equals(this))) {
           found.add(running.description());
         }
       }
     }
-    for (ClusterDescription cluster : found) {
-      remember(cluster);
-    }
+    found.forEach(this::remember);
     return found;
   }
 
@@ -197,9 +184,7 @@ public final class ClusterRegistry {
       Files.createDirectories(folder);
       Files.writeString(entry(name, directory), directory + "\n");
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot write to " + folder + ": " + FileErrors.reason(e),
-          "set XDG_STATE_HOME to a directory that can be written");
+      throw FileErrors.failed("cannot write to " + folder, e, FOLDER_HINT);
     }
   }
 
@@ -248,11 +233,7 @@ public final class ClusterRegistry {
   }
 
   private static void drop(Path entry) {
-    try {
-      Files.deleteIfExists(entry);
-    } catch (IOException e) {
-      // The next call tries again.
-    }
+    boolean _ = entry.toFile().delete(); // If it fails, the next call tries again.
   }
 
   private Path entry(String name, Path directory) {

@@ -72,7 +72,7 @@ public record Ports(int base, int nodes) {
   public static Ports firstFree(int from, int nodes, IntPredicate reserved) {
     for (int block = 0; block < BLOCKS_TRIED; block++) {
       Ports ports = new Ports(from + block * BLOCK, nodes);
-      if (ports.valid() && ports.all().noneMatch(reserved) && ports.free()) {
+      if (ports.valid() && ports.firstTaken(reserved) == 0) {
         return ports;
       }
     }
@@ -144,18 +144,10 @@ public record Ports(int base, int nodes) {
     return PORT_MAX - HTTP_DISTANCE - nodes + 1;
   }
 
-  /// Whether every port is free now.
-  public boolean free() {
-    return all().allMatch(Ports::canListen);
-  }
-
   /// The first port that is reserved, or that another program uses; 0 if there is none.
   public int firstTaken(IntPredicate reserved) {
-    return firstTaken(all(), reserved);
-  }
-
-  private IntStream all() {
-    return IntStream.range(0, nodes).flatMap(i -> IntStream.of(client(i), http(i)));
+    return firstTaken(
+        IntStream.range(0, nodes).flatMap(i -> IntStream.of(client(i), http(i))), reserved);
   }
 
   private static boolean canListen(int port) {

@@ -26,8 +26,9 @@ import java.util.regex.Pattern;
 /// @param description the content of `cluster.json`, even if the directory was moved; if it was
 ///   deleted, a description of the running nodes
 /// @param startedIn the path of the directory when the nodes were started
-/// @param registry the folder of the registry, by the nodes' environment
-public record RunningCluster(ClusterDescription description, Path startedIn, Path registry) {
+/// @param registry the registry that the nodes' environment names
+public record RunningCluster(
+    ClusterDescription description, Path startedIn, ClusterRegistry registry) {
   /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
   public static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
 
@@ -64,7 +65,7 @@ public record RunningCluster(ClusterDescription description, Path startedIn, Pat
         read(any.startedIn(), any.cluster())
             .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
             .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
-    return new RunningCluster(description, any.startedIn(), ClusterRegistry.folder(environment));
+    return new RunningCluster(description, any.startedIn(), ClusterRegistry.ofUser(environment));
   }
 
   /// The clusters whose nodes were started in this directory.

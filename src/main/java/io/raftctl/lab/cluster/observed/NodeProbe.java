@@ -1,16 +1,12 @@
 package io.raftctl.lab.cluster.observed;
 
-import io.raftctl.api.BlockedLinks;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeReport;
 import io.raftctl.client.NodeClient;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Sends each request to exactly one node, with a short timeout.
 ///
@@ -41,29 +37,5 @@ public record NodeProbe(Duration timeout, ClientCredentials credentials) {
   /// The node's own state.
   public Optional<NodeReport> status(String address) {
     return ask(address, NodeClient::status);
-  }
-
-  /// Cuts one direction of one link at the node.
-  ///
-  /// @param time the time after which the node ends the cut; null for none
-  public void block(String address, String from, String to, @Nullable Duration time) {
-    var _ = at(address).setLinks(true, Map.of("from", from, "to", to), time);
-  }
-
-  /// Heals every link at the node.
-  public void unblock(String address) {
-    var _ = at(address).setLinks(false, Map.of(), null);
-  }
-
-  /// Heals one direction of one link at the node. It stays cut while all links of the node are cut,
-  /// as the answer says.
-  public BlockedLinks unblock(String address, String from, String to) {
-    return at(address).setLinks(false, Map.of("from", from, "to", to), null);
-  }
-
-  /// The number of messages that the node has dropped because their link was cut; nothing if it
-  /// does not answer.
-  public OptionalLong droppedByFault(String address) {
-    return status(address).stream().mapToLong(it -> it.details().droppedByFault()).findAny();
   }
 }

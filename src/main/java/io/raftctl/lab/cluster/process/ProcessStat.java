@@ -32,4 +32,19 @@ public record ProcessStat(char state, long startTicks, boolean isInForeground) {
       return Optional.empty();
     }
   }
+
+  /// A value of `/proc/PID/status`; empty if it is unknown.
+  ///
+  /// @param name with its colon
+  public static String status(long pid, String name) {
+    try {
+      return Files.readAllLines(Path.of("/proc/" + pid + "/status"), ISO_8859_1).stream()
+          .filter(line -> line.startsWith(name))
+          .map(line -> line.substring(name.length()).strip())
+          .findFirst()
+          .orElse("");
+    } catch (IOException e) {
+      return "";
+    }
+  }
 }
