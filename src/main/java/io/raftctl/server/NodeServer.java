@@ -208,14 +208,15 @@ public final class NodeServer implements AutoCloseable {
             io,
             faults,
             traffic,
+            feed::sends,
             log::warn,
             expelled::complete);
     taken.push(transport::close);
-    var _ = transport.mismatch().found().thenAccept(mismatched::complete);
+    var _ = transport.mismatch.found().thenAccept(mismatched::complete);
     knownMembers.connect(transport);
-    Transport reporting = new ReportingTransport(transport, feed);
+
     taken.push(accessCopy::close);
-    starter.start(reporting, listener(transport, feed), taken::push);
+    starter.start(transport, listener(transport, feed), taken::push);
     noticeLeader();
     if (packets != null) {
       releasePackets(packets);

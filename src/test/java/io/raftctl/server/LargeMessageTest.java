@@ -33,6 +33,7 @@ class LargeMessageTest {
                 new LinkFaults(TWO),
                 new MessageCounts(),
                 _ -> {},
+                _ -> {},
                 _ -> {})) {
       peer.setIncarnation(7);
       peer.follow(Map.of(ONE, server.address()));

@@ -50,14 +50,18 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   /// have its own.
   private static final int LOGGED_REFUSALS_MAX = 16;
 
-  private final Sender sender;
-  private final IoThread io;
-  private final LinkFaults faults;
-  private final MessageCounts traffic;
-  private final Consumer<String> log;
+  // The lanes share these fields.
+  final Sender sender;
+  final IoThread io;
+  final LinkFaults faults;
+  final MessageCounts traffic;
+  final Consumer<String> log;
+  public final ClusterMismatch mismatch;
+
+  private final Consumer<List<Message>> sending;
   private final RateLimitedLog limitedLog;
   private final Consumer<String> expelled;
-  private final ClusterMismatch mismatch;
+
   private final Set<NodeId> temporaryPeers = new LinkedHashSet<>(); // Guarded by this.
   private volatile SortedMap<NodeId, Lanes> peers =
       new TreeMap<>(); // The map is replaced, never changed.
@@ -87,6 +91,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     }
   }
 
+  /// @param sending takes the messages of each [#send] before they are queued
   /// @param log takes a line when a peer refuses this node, at a limited rate, and when a member is
   ///   lost or back
   /// @param expelled takes the reason when a peer reports that this node is permanently excluded
@@ -96,6 +101,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       IoThread io,
       LinkFaults faults,
       MessageCounts traffic,
+      Consumer<List<Message>> sending,
       Consumer<String> log,
       Consumer<String> expelled) {
     this.sender = sender;
@@ -103,6 +109,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.io = io;
     this.faults = faults;
     this.traffic = traffic;
+    this.sending = sending;
     this.log = log;
     this.limitedLog = new RateLimitedLog(log, LOGGED_REFUSALS_MAX);
     this.expelled = expelled;
@@ -216,6 +223,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   @Override
   public void send(List<Message> messages) {
+    sending.accept(messages);
     Duration delay = faults.delay();
     if (delay.isZero()) {
       offer(messages);
@@ -267,30 +275,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   public void close() {
     closed = true;
     io.execute(() -> peers.values().forEach(lanes -> lanes.both().forEach(PeerLane::close)));
-  }
-
-  public ClusterMismatch mismatch() {
-    return mismatch;
-  }
-
-  @Nullable TlsIdentity identity() {
-    return sender.identity;
-  }
-
-  IoThread io() {
-    return io;
-  }
-
-  Consumer<String> log() {
-    return log;
-  }
-
-  LinkFaults faults() {
-    return faults;
-  }
-
-  MessageCounts traffic() {
-    return traffic;
   }
 
   /// Whether this node may introduce itself to a peer. It must know its incarnation before;

@@ -204,7 +204,8 @@ final class MessageCodec {
   }
 
   /// @param from,to the ends of the stream on which the message came
-  static Message decode(PeerMessage wire, NodeId from, NodeId to) throws MalformedMessageException {
+  /// @throws IllegalArgumentException if the message is invalid, with the reason in one line
+  static Message decode(PeerMessage wire, NodeId from, NodeId to) {
     long term = number(wire.getTerm(), "term");
     return switch (wire.getKindCase()) {
       case REQUEST_VOTE ->
@@ -214,7 +215,10 @@ final class MessageCodec {
               term,
               id(wire.getRequestVote().getLast()),
               wire.getRequestVote().getTransfer());
-      case VOTE_REPLY -> voteReply(wire.getVoteReply(), from, to, term);
+      case VOTE_REPLY -> {
+        VoteReply reply = wire.getVoteReply();
+        yield new Message.VoteReply(from, to, term, reply.getGranted(), reply.getIncarnation());
+      }
       case APPEND_ENTRIES -> appendEntries(wire.getAppendEntries(), from, to, term);
       case APPEND_ACCEPTED -> appendAccepted(wire.getAppendAccepted(), from, to, term);
       case APPEND_REJECTED -> {
@@ -267,18 +271,17 @@ final class MessageCodec {
           new Message.RequestTerm(
               from, to, term, number(wire.getRequestTerm().getNumber(), "number"));
       case TERM_REPLY -> termReply(wire.getTermReply(), from, to, term);
-      case KIND_NOT_SET -> throw new MalformedMessageException("a message of an unknown kind");
+      case KIND_NOT_SET -> throw new IllegalArgumentException("a message of an unknown kind");
     };
   }
 
-  private static Message requestEntries(RequestEntries wire, NodeId from, NodeId to)
-      throws MalformedMessageException {
+  private static Message requestEntries(RequestEntries wire, NodeId from, NodeId to) {
     if (wire.getWantedCount() > WANTED_MAX) {
-      throw new MalformedMessageException(wire.getWantedCount() + " entries wanted at once");
+      throw new IllegalArgumentException(wire.getWantedCount() + " entries wanted at once");
     }
     List<EntryId> wanted = idsOf(wire.getWantedList());
     if (wire.getLostFront() && wanted.isEmpty()) {
-      throw new MalformedMessageException(
+      throw new IllegalArgumentException(
           "a request for the lost beginning of a log names no entry");
     }
     return new Message.RequestEntries(from, to, wanted, wire.getLostFront());
@@ -290,46 +293,35 @@ final class MessageCodec {
     return addresses;
   }
 
-  private static Message termReply(TermReply wire, NodeId from, NodeId to, long term)
-      throws MalformedMessageException {
+  private static Message termReply(TermReply wire, NodeId from, NodeId to, long term) {
     int nodes = Math.max(wire.getMembersCount(), wire.getAddressesCount());
     if (nodes > NODES_MAX) {
-      throw new MalformedMessageException("a cluster of " + nodes + " nodes");
+      throw new IllegalArgumentException("a cluster of " + nodes + " nodes");
     }
-    try {
-      List<NodeId> members = wire.getMembersList().stream().map(NodeId::new).toList();
-      TreeMap<NodeId, String> addresses = new TreeMap<>();
-      wire.getAddressesMap()
-          .forEach((node, at) -> addresses.put(new NodeId(node), Address.parse(at).toString()));
-      return new Message.TermReply(
-          from, to, term, number(wire.getNumber(), "number"), members, addresses);
-    } catch (IllegalArgumentException noIdOrAddress) {
-      throw new MalformedMessageException(String.valueOf(noIdOrAddress.getMessage()));
-    }
+    List<NodeId> members = wire.getMembersList().stream().map(NodeId::new).toList();
+    TreeMap<NodeId, String> addresses = new TreeMap<>();
+    wire.getAddressesMap()
+        .forEach((node, at) -> addresses.put(new NodeId(node), Address.parse(at).toString()));
+    return new Message.TermReply(
+        from, to, term, number(wire.getNumber(), "number"), members, addresses);
   }
 
   /// On the wire, the answer to a request for a chunk is an InstallSnapshot without a term.
-  private static Message installSnapshot(InstallSnapshot wire, NodeId from, NodeId to, long term)
-      throws MalformedMessageException {
+  private static Message installSnapshot(InstallSnapshot wire, NodeId from, NodeId to, long term) {
     Snapshot snapshot =
         new Snapshot(id(wire.getLast()), number(wire.getBytes(), "length"), wire.getChecksum());
     long position = number(wire.getPosition(), "position");
     byte[] data = wire.getData().toByteArray();
     if (data.length == 0 && position < snapshot.bytes()) {
-      throw new MalformedMessageException("an empty chunk in the middle of a snapshot");
+      throw new IllegalArgumentException("an empty chunk in the middle of a snapshot");
     }
-    try {
-      SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, wire.getDataChecksum());
-      return term == 0
-          ? new Message.ChunkReply(from, to, chunk)
-          : new Message.InstallSnapshot(from, to, term, chunk);
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedMessageException(String.valueOf(outside.getMessage()));
-    }
+    SnapshotChunk chunk = new SnapshotChunk(snapshot, position, data, wire.getDataChecksum());
+    return term == 0
+        ? new Message.ChunkReply(from, to, chunk)
+        : new Message.InstallSnapshot(from, to, term, chunk);
   }
 
-  private static Message appendAccepted(AppendAccepted wire, NodeId from, NodeId to, long term)
-      throws MalformedMessageException {
+  private static Message appendAccepted(AppendAccepted wire, NodeId from, NodeId to, long term) {
     long matchIndex = number(wire.getMatchIndex(), "match index");
     long vouchedIndex = Math.max(matchIndex, number(wire.getVouchedIndex(), "vouched index"));
     long heldIndex = Math.max(vouchedIndex, number(wire.getHeldIndex(), "held index"));
@@ -337,8 +329,7 @@ final class MessageCodec {
         from, to, term, matchIndex, vouchedIndex, heldIndex, !wire.getUncounted());
   }
 
-  private static Message entriesReply(EntriesReply wire, NodeId from, NodeId to)
-      throws MalformedMessageException {
+  private static Message entriesReply(EntriesReply wire, NodeId from, NodeId to) {
     return new Message.EntriesReply(
         from,
         to,
@@ -348,86 +339,59 @@ final class MessageCodec {
         wire.hasSnapshot() ? named(wire.getSnapshot()) : null);
   }
 
-  private static Message requestChunk(RequestChunk wire, NodeId from, NodeId to)
-      throws MalformedMessageException {
+  private static Message requestChunk(RequestChunk wire, NodeId from, NodeId to) {
     Snapshot snapshot = named(wire.getSnapshot());
     long position = number(wire.getPosition(), "position");
-    try {
-      return new Message.RequestChunk(from, to, snapshot, position);
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedMessageException(String.valueOf(outside.getMessage()));
-    }
+    return new Message.RequestChunk(from, to, snapshot, position);
   }
 
-  private static Snapshot named(SnapshotName wire) throws MalformedMessageException {
+  private static Snapshot named(SnapshotName wire) {
     return new Snapshot(id(wire.getLast()), number(wire.getBytes(), "length"), wire.getChecksum());
   }
 
-  private static Message voteReply(VoteReply wire, NodeId from, NodeId to, long term) {
-    return new Message.VoteReply(from, to, term, wire.getGranted(), wire.getIncarnation());
-  }
-
-  private static Message appendEntries(AppendEntries wire, NodeId from, NodeId to, long term)
-      throws MalformedMessageException {
+  private static Message appendEntries(AppendEntries wire, NodeId from, NodeId to, long term) {
     List<Entry> entries = entriesOf(wire.getEntriesList());
     EntryId previous = id(wire.getPrevious());
     long commitIndex = number(wire.getCommitIndex(), "commit index");
-    try {
-      return new Message.AppendEntries(from, to, term, previous, entries, commitIndex);
-    } catch (IllegalArgumentException gapOrImpossibleTerm) {
-      throw new MalformedMessageException(String.valueOf(gapOrImpossibleTerm.getMessage()));
-    }
+    return new Message.AppendEntries(from, to, term, previous, entries, commitIndex);
   }
 
-  private static List<Entry> entriesOf(List<LogEntry> wire) throws MalformedMessageException {
+  private static List<Entry> entriesOf(List<LogEntry> wire) {
     List<Entry> entries = new ArrayList<>(wire.size());
     for (LogEntry entry : wire) {
       EntryId id = new EntryId(number(entry.getTerm(), "term"), number(entry.getIndex(), "index"));
       byte[] data = entry.getData().toByteArray();
       Entry.Kind kind = kind(entry.getKind());
       if (kind == Entry.Kind.CONFIGURATION) {
-        requireConfiguration(data);
+        // The core interprets configuration entries as soon as it has them, so they must be valid.
+        var _ = ConfigurationFormat.decode(data);
       }
       entries.add(new Entry(id, kind, data));
     }
     return entries;
   }
 
-  /// The core interprets configuration entries as soon as it has them, so they must be valid.
-  private static void requireConfiguration(byte[] data) throws MalformedMessageException {
-    try {
-      var _ = ConfigurationFormat.decode(data);
-    } catch (IllegalArgumentException noneOfOurs) {
-      throw new MalformedMessageException(String.valueOf(noneOfOurs.getMessage()));
-    }
-  }
-
-  private static Entry.Kind kind(EntryKind wire) throws MalformedMessageException {
+  private static Entry.Kind kind(EntryKind wire) {
     return switch (wire) {
       case ENTRY_KIND_NO_OP -> Entry.Kind.NO_OP;
       case ENTRY_KIND_COMMAND -> Entry.Kind.COMMAND;
       case ENTRY_KIND_CONFIGURATION -> Entry.Kind.CONFIGURATION;
-      case UNRECOGNIZED -> throw new MalformedMessageException("an entry of an unknown kind");
+      case UNRECOGNIZED -> throw new IllegalArgumentException("an entry of an unknown kind");
     };
   }
 
-  private static List<EntryId> idsOf(List<io.raftctl.proto.v1.EntryId> wire)
-      throws MalformedMessageException {
-    List<EntryId> ids = new ArrayList<>(wire.size());
-    for (io.raftctl.proto.v1.EntryId id : wire) {
-      ids.add(id(id));
-    }
-    return ids;
+  private static List<EntryId> idsOf(List<io.raftctl.proto.v1.EntryId> wire) {
+    return wire.stream().map(MessageCodec::id).toList();
   }
 
-  private static EntryId id(io.raftctl.proto.v1.EntryId wire) throws MalformedMessageException {
+  private static EntryId id(io.raftctl.proto.v1.EntryId wire) {
     return new EntryId(number(wire.getTerm(), "term"), number(wire.getIndex(), "index"));
   }
 
   /// Checks an unsigned number. Numbers above the range of a long arrive as negative ones.
-  private static long number(long wire, String name) throws MalformedMessageException {
+  private static long number(long wire, String name) {
     if (wire < 0 || wire > NUMBER_MAX) {
-      throw new MalformedMessageException(
+      throw new IllegalArgumentException(
           "an impossible " + name + ": " + Long.toUnsignedString(wire));
     }
     return wire;

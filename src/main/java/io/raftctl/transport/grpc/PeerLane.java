@@ -99,7 +99,7 @@ final class PeerLane {
     this.reached = address;
     this.outbox = outbox;
     this.times = times;
-    this.contact = new PeerContact(peer, transport.log());
+    this.contact = new PeerContact(peer, transport.log);
   }
 
   /// The failures and answers on this lane.
@@ -109,12 +109,12 @@ final class PeerLane {
 
   /// Queues the message and sends it soon. Drops it if the queue is full or the link is cut.
   void offer(Message message) {
-    if (transport.faults().cutsTo(peer)) {
-      transport.traffic().droppedByFault.increment();
+    if (transport.faults.cutsTo(peer)) {
+      transport.traffic.droppedByFault.increment();
       return;
     }
     if (!outbox.offer(message)) {
-      transport.traffic().droppedByQueue.increment();
+      transport.traffic.droppedByQueue.increment();
     }
     wake();
   }
@@ -126,7 +126,7 @@ final class PeerLane {
       reported = other;
     } else if (reported != null) {
       reported = null;
-      transport.io().execute(this::leaveOther);
+      transport.io.execute(this::leaveOther);
     }
   }
 
@@ -144,7 +144,7 @@ final class PeerLane {
   /// Sends the queued messages soon. Many calls in a row cause one task.
   void wake() {
     if (awake.compareAndSet(false, true)) {
-      transport.io().execute(this::drain);
+      transport.io.execute(this::drain);
     }
   }
 
@@ -160,9 +160,9 @@ final class PeerLane {
   private void resolve(Address next) {
     try {
       InetSocketAddress resolved = Channels.resolve(next);
-      transport.io().execute(() -> open(resolved, next));
+      transport.io.execute(() -> open(resolved, next));
     } catch (IOException unknownHost) {
-      transport.io().execute(() -> lose(next, "its name does not resolve"));
+      transport.io.execute(() -> lose(next, "its name does not resolve"));
     }
   }
 
@@ -188,7 +188,7 @@ final class PeerLane {
 
   /// Fails because the peer cannot be reached at this address.
   private void lose(Address tried, String reason) {
-    transport.traffic().of(peer).failures().increment();
+    transport.traffic.of(peer).failures().increment();
     contact.failed(tried, reason, System.nanoTime());
     fail(backoffMillis);
   }
@@ -201,9 +201,9 @@ final class PeerLane {
     abandon();
     triesReported = !triesReported;
     state = State.BACKING_OFF;
-    transport.traffic().droppedByQueue.add(outbox.clear());
+    transport.traffic.droppedByQueue.add(outbox.clear());
     backoffMillis = Math.min(BACKOFF_MILLIS_MAX, backoffMillis * 2);
-    transport.io().schedule(Duration.ofMillis(retryMillis), this::retry);
+    transport.io.schedule(Duration.ofMillis(retryMillis), this::retry);
   }
 
   private void retry() {
@@ -221,7 +221,7 @@ final class PeerLane {
     Stream old = stream;
     if (old != null
         && !old.renewing
-        && old.certificate != Channels.certificate(transport.identity())) {
+        && old.certificate != Channels.certificate(transport.sender.identity())) {
       old.renewing = true;
       replaceWhenReady(old, new Stream(old.address));
     }
@@ -241,7 +241,7 @@ final class PeerLane {
       old.finish();
     } else {
       next.channel.notifyWhenStateChanged(
-          now, () -> transport.io().execute(() -> replaceWhenReady(old, next)));
+          now, () -> transport.io.execute(() -> replaceWhenReady(old, next)));
     }
   }
 
@@ -282,8 +282,8 @@ final class PeerLane {
       if (message == null) {
         return batch.getMessagesCount() == 0 ? null : batch;
       }
-      if (transport.faults().cutsTo(peer)) {
-        transport.traffic().droppedByFault.increment();
+      if (transport.faults.cutsTo(peer)) {
+        transport.traffic.droppedByFault.increment();
       } else {
         batch.addMessages(MessageCodec.encode(message));
         bytesLeft -= MessageCodec.sizeOf(message);
@@ -294,7 +294,7 @@ final class PeerLane {
   /// One connection to the peer. Its callbacks have no effect after the lane has dropped it.
   private final class Stream implements ClientResponseObserver<PeerBatch, Arrived> {
     private final InetSocketAddress address;
-    private final int certificate = Channels.certificate(transport.identity());
+    private final int certificate = Channels.certificate(transport.sender.identity());
     private final ManagedChannel channel;
     private @Nullable ClientCall<PeerBatch, Arrived> call;
     private @Nullable ClientCallStreamObserver<PeerBatch> requests;
@@ -327,7 +327,8 @@ final class PeerLane {
     Stream(InetSocketAddress address) {
       this.address = address;
       this.channel =
-          Channels.open(transport.io(), address, transport.identity(), opened -> socket = opened);
+          Channels.open(
+              transport.io, address, transport.sender.identity(), opened -> socket = opened);
     }
 
     @SuppressWarnings("CheckReturnValue") // The request side comes through beforeStart().
@@ -341,7 +342,8 @@ final class PeerLane {
 
     /// Whether the peer has shown a certificate of an authority that is no longer trusted.
     boolean isDistrusted() {
-      return call != null && Channels.isDistrusted(call.getAttributes(), transport.identity());
+      return call != null
+          && Channels.isDistrusted(call.getAttributes(), transport.sender.identity());
     }
 
     /// Closes the connection once the peer has all messages.
@@ -375,13 +377,13 @@ final class PeerLane {
         }
         // A node without messages must introduce itself too, so that its peers know its address.
         batch = batch == null ? transport.batchTo(peer) : batch;
-        transport.traffic().sent.add(batch.getMessagesCount());
+        transport.traffic.sent.add(batch.getMessagesCount());
         if (!introduced) {
           transport.introduce(batch);
           introduced = true;
         }
         PeerBatch whole = asking(batch).build();
-        transport.traffic().of(peer).sentBytes().add(whole.getSerializedSize());
+        transport.traffic.of(peer).sentBytes().add(whole.getSerializedSize());
         var _ = writer.write(open, whole).addListener(_ -> sent());
         writer.flush();
       }
@@ -421,11 +423,11 @@ final class PeerLane {
       if (stream == this && arrived.getAsk() == asks) {
         if (times) {
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
-          transport.traffic().roundTrips.add(peer, time);
-          transport.traffic().of(peer).roundTrips().add(time.toNanos());
+          transport.traffic.roundTrips.add(peer, time);
+          transport.traffic.of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
-        transport.mismatch().accepted(peer);
+        transport.mismatch.accepted(peer);
         answered++;
         askedNanos = 0;
         backoffMillis = BACKOFF_MILLIS_MIN;

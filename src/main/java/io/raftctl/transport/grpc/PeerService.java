@@ -79,7 +79,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         : "its id '%s' is invalid, or that of the receiver".formatted(shown(batch.getFrom()));
   }
 
-  private List<Message> decode(PeerBatch batch) throws MalformedMessageException {
+  private List<Message> decode(PeerBatch batch) {
     NodeId from = new NodeId(batch.getFrom());
     List<Message> messages = new ArrayList<>(batch.getMessagesCount());
     for (PeerMessage message : batch.getMessagesList()) {
@@ -142,19 +142,17 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         return;
       }
       traffic.of(from).receivedBytes().add(batch.getSerializedSize());
+      List<Message> messages;
       try {
-        List<Message> messages = decode(batch);
-        long sender = incarnation;
-        int understood = formats;
-        delay.oneWay(() -> deliver(from, sender, understood, messages));
-      } catch (MalformedMessageException malformed) {
-        refuse(
-            Status.INVALID_ARGUMENT,
-            batch,
-            "it sent an invalid message: "
-                + shown(String.valueOf(malformed.getMessage()), REASON_CHARS_MAX));
+        messages = decode(batch);
+      } catch (IllegalArgumentException malformed) {
+        String reason = shown(String.valueOf(malformed.getMessage()), REASON_CHARS_MAX);
+        refuse(Status.INVALID_ARGUMENT, batch, "it sent an invalid message: " + reason);
         return;
       }
+      long sender = incarnation;
+      int understood = formats;
+      delay.oneWay(() -> deliver(from, sender, understood, messages));
       if (batch.getAsk() != 0) {
         // The peer measures the time of both ways by this answer.
         delay.bothWays(() -> answer(batch.getAsk()));

@@ -55,6 +55,7 @@ class KnownMembersAdmissionTest {
             new LinkFaults(FOUR),
             new MessageCounts(),
             _ -> {},
+            _ -> {},
             _ -> {});
     knownMembers.connect(transport);
     peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -44,6 +44,7 @@ class KnownMembersLinksTest {
             io,
             new LinkFaults(ONE),
             new MessageCounts(),
+            _ -> {},
             line -> {},
             reason -> {});
     knownMembers.connect(transport);

@@ -233,7 +233,7 @@ class MessageCodecTest {
   @MethodSource({"malformed", "tooManyOrUnreadable"})
   void invalidMessageIsRefused(String reason, PeerMessage.Builder wire) {
     assertThatThrownBy(() -> MessageCodec.decode(wire.build(), ONE, TWO))
-        .isInstanceOf(MalformedMessageException.class)
+        .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(reason);
   }
 

@@ -96,6 +96,7 @@ class PeerLanesTest {
                 new LinkFaults(ONE),
                 new MessageCounts(),
                 _ -> {},
+                _ -> {},
                 _ -> {})) {
       transport.setIncarnation(7);
       transport.follow(Map.of(TWO, new Address("127.0.0.1", server.getPort())));
@@ -137,6 +138,7 @@ class PeerLanesTest {
                 io,
                 new LinkFaults(ONE),
                 new MessageCounts(),
+                _ -> {},
                 log::add,
                 _ -> {})) {
       transport.setIncarnation(7);

@@ -167,6 +167,7 @@ class RenewedCertificateTest {
             io,
             new LinkFaults(ONE),
             new MessageCounts(),
+            _ -> {},
             ownLog::add,
             _ -> {});
     transport.setIncarnation(7);

@@ -83,6 +83,7 @@ final class WiredNode implements AutoCloseable {
             io,
             faults,
             traffic,
+            _ -> {},
             log::add,
             expelled::add);
     transport.setIncarnation(100 + Long.parseLong(id.value()));
