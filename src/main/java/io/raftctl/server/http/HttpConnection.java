@@ -67,6 +67,10 @@ final class HttpConnection extends ChannelDuplexHandler {
   private final Routes routes;
   private final Connection connection;
   private final PieceSender sender;
+
+  @SuppressWarnings("NullAway.Init") // Netty calls `handlerAdded` before all other methods.
+  private ChannelHandlerContext ctx;
+
   private Step step = Step.READING;
 
   /// The data that the client sent before it had its answer.
@@ -79,6 +83,9 @@ final class HttpConnection extends ChannelDuplexHandler {
   private int bodyBytes;
   private int receivedSecond;
   private boolean hasPlace;
+
+  /// Whether the connection takes another request after the current one.
+  private boolean keepAlive;
 
   /// The memory of the current request, or of its answer.
   private final List<Hold> holds = new ArrayList<>(1);
@@ -109,15 +116,16 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    closeAfter(ctx, HEAD_MAX);
-    connection.speak(() -> endStalled(ctx));
+    this.ctx = ctx;
+    closeAfter(HEAD_MAX);
+    connection.speak(this::endStalled);
   }
 
-  private void endStalled(ChannelHandlerContext ctx) {
+  private void endStalled() {
     if (sender.hasStalled(false)) {
       ctx.close();
     } else if (step == Step.READING && connection.isInTheWay(receivedSecond)) {
-      refuse(ctx, Routes.Refusal.BUSY, true);
+      refuse(Routes.Refusal.BUSY, true);
     }
   }
 
@@ -137,66 +145,68 @@ final class HttpConnection extends ChannelDuplexHandler {
       early.add(message); // At most the data of one read, because reading stops.
       ctx.channel().config().setAutoRead(false);
     } else {
-      accept(ctx, message);
+      accept(message);
     }
   }
 
-  private void accept(ChannelHandlerContext ctx, Object message) {
+  private void accept(Object message) {
     try {
       if (step == Step.DISCARDING) {
-        discard(ctx, message);
+        if (message instanceof LastHttpContent) {
+          ctx.close();
+        }
       } else if (((HttpObject) message).decoderResult().isFailure()) {
         // Netty refuses some encodings by itself.
         boolean encoded = message instanceof HttpRequest request && isEncoded(request);
-        refuse(ctx, encoded ? Routes.Refusal.ENCODED : Routes.Refusal.MALFORMED, false);
+        refuse(encoded ? Routes.Refusal.ENCODED : Routes.Refusal.MALFORMED, false);
       } else if (message instanceof HttpRequest request) {
-        begin(ctx, request);
+        begin(request);
       } else if (message instanceof HttpContent content) {
-        take(ctx, content);
+        take(content);
       }
     } finally {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private void begin(ChannelHandlerContext ctx, HttpRequest request) {
+  private void begin(HttpRequest request) {
     head = request;
     receivedSecond = connection.second();
-    closeAfter(ctx, BODY_MAX);
+    closeAfter(BODY_MAX);
     hasPlace = connection.findPlace();
     connection.setBusy(true);
     boolean restFollows = !HttpUtil.is100ContinueExpected(request);
     if (request.protocolVersion().majorVersion() != 1) {
-      refuse(ctx, Routes.Refusal.MALFORMED, false);
+      refuse(Routes.Refusal.MALFORMED, false);
     } else if (isEncoded(request)) {
-      refuse(ctx, Routes.Refusal.ENCODED, false);
+      refuse(Routes.Refusal.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(ctx, Routes.Refusal.TOO_LARGE, restFollows);
+      refuse(Routes.Refusal.TOO_LARGE, restFollows);
     } else {
-      admit(ctx, request, restFollows);
+      admit(request, restFollows);
     }
   }
 
   /// Checks the client and the budget before any of the body is kept.
-  private void admit(ChannelHandlerContext ctx, HttpRequest request, boolean restFollows) {
+  private void admit(HttpRequest request, boolean restFollows) {
     try {
       decoded =
           RouteRequest.of(
               request,
               PortTls.session(ctx.pipeline()) != null,
               RequestClient.of(ctx.channel(), request.headers()),
-              action -> ctx.executor().execute(() -> watch(ctx, action)));
+              action -> ctx.executor().execute(() -> watch(action)));
     } catch (IllegalArgumentException badEscapes) {
-      refuse(ctx, Routes.Refusal.MALFORMED, restFollows);
+      refuse(Routes.Refusal.MALFORMED, restFollows);
       return;
     }
     long length = HttpUtil.getContentLength(request, 0L);
     boolean hasBody = length > 0 || HttpUtil.isTransferEncodingChunked(request);
     RouteResponse denied = hasBody ? routes.refuseHead(decoded) : null;
     if (denied != null) {
-      refuse(ctx, denied, restFollows);
+      refuse(denied, restFollows);
     } else if (!makeRoom(length)) {
-      refuse(ctx, Routes.Refusal.BUSY, restFollows);
+      refuse(Routes.Refusal.BUSY, restFollows);
     } else if (!restFollows) {
       ctx.writeAndFlush(
           new DefaultFullHttpResponse(
@@ -238,25 +248,25 @@ final class HttpConnection extends ChannelDuplexHandler {
         && !(encodings.size() == 1 && encodings.getFirst().equalsIgnoreCase("chunked"));
   }
 
-  private void take(ChannelHandlerContext ctx, HttpContent content) {
+  private void take(HttpContent content) {
     ByteBuf bytes = content.content();
     int count = bytes.readableBytes();
     boolean isLast = content instanceof LastHttpContent;
     if (bodyBytes + count > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(ctx, Routes.Refusal.TOO_LARGE, !isLast);
+      refuse(Routes.Refusal.TOO_LARGE, !isLast);
     } else if (!makeRoom(bodyBytes + count)) {
-      refuse(ctx, Routes.Refusal.BUSY, !isLast);
+      refuse(Routes.Refusal.BUSY, !isLast);
     } else {
       bytes.readBytes(body, bodyBytes, count);
       bodyBytes += count;
       receivedSecond = connection.second();
       if (isLast) {
-        dispatch(ctx);
+        dispatch();
       }
     }
   }
 
-  private void dispatch(ChannelHandlerContext ctx) {
+  private void dispatch() {
     HttpRequest request = head;
     if (request == null || decoded == null) {
       return;
@@ -266,40 +276,35 @@ final class HttpConnection extends ChannelDuplexHandler {
     ctx.channel().config().setAutoRead(false); // The next request waits until this one is answered.
     byte[] bytes = bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes);
     body = NO_BYTES;
-    boolean keepAlive = HttpUtil.isKeepAlive(request);
+    keepAlive = HttpUtil.isKeepAlive(request);
     memory = new RequestMemory(connection.account());
     routes.handle(
-        decoded.with(bytes, memory),
-        response -> ctx.executor().execute(() -> answer(ctx, response, keepAlive)));
+        decoded.with(bytes, memory), response -> ctx.executor().execute(() -> answer(response)));
   }
 
   /// Runs the action when the client closes the connection. Netty notices this only while it reads
   /// from the connection, so reading continues.
-  private void watch(ChannelHandlerContext ctx, Runnable onDisconnect) {
+  private void watch(Runnable onDisconnect) {
     if (step == Step.ANSWERING) {
       disconnected = onDisconnect;
       ctx.channel().config().setAutoRead(early.isEmpty());
     }
   }
 
-  private void answer(ChannelHandlerContext ctx, RouteResponse response, boolean keepAlive) {
+  private void answer(RouteResponse response) {
     releaseBody();
     RouteResponse.Stream stream = response.stream();
     if (stream != null) {
-      awaitMemory(ctx, response, stream, keepAlive);
+      awaitMemory(response, stream);
     } else if (ctx.channel().isActive()) {
       disconnected = () -> {};
       ctx.write(head(response, keepAlive));
-      finish(ctx, response.body(), keepAlive);
+      finish(response.body());
     }
   }
 
-  private void awaitMemory(
-      ChannelHandlerContext ctx,
-      RouteResponse response,
-      RouteResponse.Stream stream,
-      boolean keepAlive) {
-    Runnable start = () -> startStream(ctx, response, stream, keepAlive);
+  private void awaitMemory(RouteResponse response, RouteResponse.Stream stream) {
+    Runnable start = () -> startStream(response, stream);
     RouteResponse.Memory needed = response.memory();
     if (needed == null || memory == null || memory.hasRead()) {
       start.run();
@@ -310,47 +315,49 @@ final class HttpConnection extends ChannelDuplexHandler {
     } else {
       stream.close();
       disconnected.run();
-      answer(ctx, routes.refusal(Routes.Refusal.BUSY), keepAlive);
+      answer(routes.refusal(Routes.Refusal.BUSY));
     }
   }
 
-  private void startStream(
-      ChannelHandlerContext ctx,
-      RouteResponse response,
-      RouteResponse.Stream stream,
-      boolean keepAlive) {
+  private void startStream(RouteResponse response, RouteResponse.Stream stream) {
     boolean isHead = head != null && head.method().equals(HttpMethod.HEAD);
     if (isHead || !ctx.channel().isActive()) {
       stream.close();
     }
     if (ctx.channel().isActive()) {
-      HttpVersion version = head == null ? HttpVersion.HTTP_1_1 : head.protocolVersion();
+      // HTTP/1.0 has no chunks, so there the end of the connection marks the end of the body.
+      boolean chunked = head == null || head.protocolVersion().equals(HttpVersion.HTTP_1_1);
+      keepAlive &= chunked;
+      HttpResponse first = statusLine(response);
+      first.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
+      first.headers().set(HttpHeaderNames.CONNECTION, keepAlive ? "keep-alive" : "close");
+      HttpUtil.setTransferEncodingChunked(first, chunked);
       Thread.ofVirtual()
           .name("stream")
-          .start(() -> stream(ctx, response, isHead ? _ -> {} : stream, version, keepAlive));
+          .start(() -> stream(first, isHead ? _ -> {} : stream, chunked));
     }
   }
 
   /// Writes the rest of a body. A short one needs no memory of the budget, so that probes are
   /// always answered.
-  private void finish(ChannelHandlerContext ctx, byte[] rest, boolean keepAlive) {
+  private void finish(byte[] rest) {
     ByteBuf data = Unpooled.wrappedBuffer(rest);
     if (rest.length > Budget.SMALL_BYTES) {
       sender.send(
           new BodyPieces(
               data,
               piece -> ctx.writeAndFlush(new DefaultHttpContent(piece)),
-              isSent -> closeUnless(isSent, ctx, () -> finish(ctx, NO_BYTES, keepAlive))));
+              isSent -> closeUnless(isSent, () -> finish(NO_BYTES))));
       return;
     }
     ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(data));
     if (!written.isDone()) {
-      closeAfter(ctx, WRITE_MAX);
+      closeAfter(WRITE_MAX);
     }
-    written.addListener(_ -> closeUnless(written.isSuccess(), ctx, () -> answered(ctx, keepAlive)));
+    written.addListener(_ -> closeUnless(written.isSuccess(), this::answered));
   }
 
-  private static void closeUnless(boolean isSent, ChannelHandlerContext ctx, Runnable next) {
+  private void closeUnless(boolean isSent, Runnable next) {
     if (isSent) {
       next.run();
     } else {
@@ -359,7 +366,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   /// Called once the answer is sent. Reads the next request, or closes the connection.
-  private void answered(ChannelHandlerContext ctx, boolean keepAlive) {
+  private void answered() {
     disconnected = () -> {};
     releaseMemory();
     if (!keepAlive) {
@@ -370,38 +377,24 @@ final class HttpConnection extends ChannelDuplexHandler {
     head = null;
     decoded = null;
     connection.setBusy(false);
-    closeAfter(ctx, IDLE_MAX);
+    closeAfter(IDLE_MAX);
     while (step != Step.ANSWERING && !early.isEmpty()) {
-      accept(ctx, early.remove());
+      accept(early.remove());
     }
     ctx.channel().config().setAutoRead(step != Step.ANSWERING);
   }
 
-  /// Writes a body piece by piece. An empty chunk marks its end. HTTP/1.0 has no chunks, so there
-  /// the end of the connection marks it.
-  private void stream(
-      ChannelHandlerContext ctx,
-      RouteResponse response,
-      RouteResponse.Stream stream,
-      HttpVersion version,
-      boolean keepAlive) {
-    boolean chunked = version.equals(HttpVersion.HTTP_1_1);
-    boolean reusable = keepAlive && chunked;
-    DefaultHttpResponse head =
-        new DefaultHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
-    head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-    head.headers().set(HttpHeaderNames.CONNECTION, reusable ? "keep-alive" : "close");
-    HttpUtil.setTransferEncodingChunked(head, chunked);
+  /// Writes a body piece by piece, on a thread of its own.
+  private void stream(HttpResponse first, RouteResponse.Stream stream, boolean chunked) {
     ChannelHandlerContext codec = ctx.pipeline().context(HttpServerCodec.class);
     if (codec == null) { // The connection is closed.
       stream.close();
       return;
     }
-    ctx.writeAndFlush(head);
+    ctx.writeAndFlush(first);
     try {
       stream.writeTo(new StreamedBody(codec, sender, chunked));
-      ctx.executor().execute(() -> finish(ctx, NO_BYTES, reusable));
+      ctx.executor().execute(() -> finish(NO_BYTES));
     } catch (IOException | RuntimeException e) {
       ctx.close(); // The last chunk is missing, so the client sees that the body is incomplete.
     }
@@ -410,14 +403,14 @@ final class HttpConnection extends ChannelDuplexHandler {
   /// Answers without handling the request, and reads no more requests from this connection.
   ///
   /// @param restFollows whether the client still sends the rest of the request, up to a known end
-  private void refuse(ChannelHandlerContext ctx, Routes.Refusal refusal, boolean restFollows) {
-    refuse(ctx, routes.refusal(refusal), restFollows);
+  private void refuse(Routes.Refusal refusal, boolean restFollows) {
+    refuse(routes.refusal(refusal), restFollows);
   }
 
-  private void refuse(ChannelHandlerContext ctx, RouteResponse response, boolean restFollows) {
+  private void refuse(RouteResponse response, boolean restFollows) {
     step = Step.DISCARDING;
     releaseMemory();
-    closeAfter(ctx, DISCARD_MAX);
+    closeAfter(DISCARD_MAX);
     ctx.write(head(response, false));
     ByteBuf reason = Unpooled.wrappedBuffer(response.body());
     ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(reason));
@@ -426,17 +419,9 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
   }
 
-  private static void discard(ChannelHandlerContext ctx, Object message) {
-    if (message instanceof LastHttpContent) {
-      ctx.close();
-    }
-  }
-
   /// The head of a response whose length is known.
   private static HttpResponse head(RouteResponse response, boolean keepAlive) {
-    HttpResponse head =
-        new DefaultHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+    HttpResponse head = statusLine(response);
     if (response.status() != HttpResponseStatus.NO_CONTENT.code()) {
       head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
       head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
@@ -448,6 +433,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     }
     head.headers().set(HttpHeaderNames.CONNECTION, keepAlive ? "keep-alive" : "close");
     return head;
+  }
+
+  private static HttpResponse statusLine(RouteResponse response) {
+    return new DefaultHttpResponse(
+        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
   }
 
   private void releaseMemory() {
@@ -465,7 +455,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     bodyBytes = 0;
   }
 
-  private void closeAfter(ChannelHandlerContext ctx, Duration time) {
+  private void closeAfter(Duration time) {
     cancelDeadline();
     deadline = ctx.executor().schedule((Runnable) ctx::close, time.toNanos(), TimeUnit.NANOSECONDS);
   }

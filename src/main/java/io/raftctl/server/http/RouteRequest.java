@@ -69,15 +69,12 @@ public record RouteRequest(
     QueryStringDecoder decoder = new QueryStringDecoder(target);
     Map<String, String> query = new TreeMap<>();
     List<String> repeated = new ArrayList<>();
-    decoder
-        .parameters()
-        .forEach(
-            (name, values) -> {
-              query.put(name, String.join(",", values));
-              if (values.size() > 1) {
-                repeated.add(name);
-              }
-            });
+    for (Map.Entry<String, List<String>> given : decoder.parameters().entrySet()) {
+      query.put(given.getKey(), String.join(",", given.getValue()));
+      if (given.getValue().size() > 1) {
+        repeated.add(given.getKey());
+      }
+    }
     Map<String, String> headers = new TreeMap<>();
     for (String name : HEADERS) {
       if (head.headers().contains(name)) {
