@@ -37,9 +37,12 @@ public final class Tokens {
 
   /// The SHA-256 of a token, in hexadecimal digits. The cluster knows only this.
   public static String hash(String token) {
+    return HexFormat.of().formatHex(sha256().digest(token.getBytes(UTF_8)));
+  }
+
+  public static MessageDigest sha256() {
     try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(token.getBytes(UTF_8)));
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("each Java has SHA-256", e);
     }

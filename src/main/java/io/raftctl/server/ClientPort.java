@@ -18,23 +18,16 @@ import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A port for clients, and perhaps for other nodes. It takes gRPC, and JSON over HTTP/1.1.
-final class ClientPort implements AutoCloseable {
+record ClientPort(Server server, PortSniffer connections) implements AutoCloseable {
   /// Some clients of etcd have a call for each of their watches.
   private static final int CALLS_PER_CONNECTION_MAX = 16_384;
 
-  private final Server server;
-  private final PortSniffer connections;
-
-  private ClientPort(Server server, PortSniffer connections) {
-    this.server = server;
-    this.connections = connections;
-  }
+  private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(10);
 
   /// Binds the port. It answers requests from then on.
   ///
@@ -47,11 +40,11 @@ final class ClientPort implements AutoCloseable {
       IoThread io,
       PortTls tls)
       throws IOException {
-    InetSocketAddress resolved =
-        new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-    PortSniffer connections = new PortSniffer(routes, tls, all, GrpcMethods.of(offered));
+
+    PortSniffer connections =
+        new PortSniffer(routes, tls, all, GrpcMethods.of(offered), HANDSHAKE_MAX);
     Server server =
-        NettyServerBuilder.forAddress(resolved)
+        NettyServerBuilder.forAddress(Channels.resolve(address))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
@@ -62,7 +55,7 @@ final class ClientPort implements AutoCloseable {
                 new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
             .directExecutor() // No service blocks.
             .protocolNegotiator(connections)
-            .handshakeTimeout(10, TimeUnit.SECONDS)
+            .handshakeTimeout(HANDSHAKE_MAX.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)
             .flowControlWindow(GrpcCalls.windowBytes(all))
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)

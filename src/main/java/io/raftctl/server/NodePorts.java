@@ -13,11 +13,10 @@ import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
+import io.raftctl.transport.grpc.Channels;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,39 +29,26 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens the ports of a node: one for clients and nodes, those for clients only, those for
 /// monitoring, and one for operators.
-final class NodePorts {
-  private final NodeSettings settings;
-  private final RouteTable routes;
-  private final IoThread io;
-  private final Connections connections;
-  private final NodeLog log;
-  private final Consumer<Runnable> taken;
-  private final AccessControl access;
-
-  /// @param taken receives the actions that close the ports
-  NodePorts(
-      NodeSettings settings,
-      RouteTable routes,
-      IoThread io,
-      Connections connections,
-      NodeLog log,
-      Consumer<Runnable> taken) {
-    this.settings = settings;
-    this.routes = routes;
-    this.io = io;
-    this.connections = connections;
-    this.log = log;
-    this.taken = taken;
+///
+/// @param taken receives the actions that close the ports
+record NodePorts(
+    NodeSettings settings,
+    RouteTable routes,
+    IoThread io,
+    Connections connections,
+    NodeLog log,
+    Consumer<Runnable> taken) {
+  /// The rules of the port for clients and nodes, and of the one for operators.
+  private AccessControl access() {
     NodeTls tls = settings.tls();
     boolean needsCredentials = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
-    this.access =
-        new AccessControl(
-            routes.services().identities(),
-            new AccessControl.Port(
-                needsCredentials,
-                !settings.etcd().isOfEtcdCommand(),
-                settings.etcd().certificatesNameUsers(),
-                this::isOfNode));
+    return new AccessControl(
+        routes.services().identities,
+        new AccessControl.Port(
+            needsCredentials,
+            !settings.etcd().isOfEtcdCommand(),
+            settings.etcd().certificatesNameUsers(),
+            this::isOfNode));
   }
 
   private boolean isOfNode(CertifiedName certificate) {
@@ -88,9 +74,9 @@ final class NodePorts {
     }
     String option = option("--listen", "--listen-peer-urls");
     for (Address further : settings.etcd().members()) {
-      var _ = open(peers, further, option, access, tls);
+      var _ = open(peers, further, option, access(), tls);
     }
-    return open(peers, settings.listen(), option, access, tls);
+    return open(peers, settings.listen(), option, access(), tls);
   }
 
   /// Opens the ports for clients only, which answer at once.
@@ -101,7 +87,7 @@ final class NodePorts {
       Address address = port.getKey();
       List<Listener> urls = port.getValue();
       String option = "--listen-client-urls";
-      open.put(address, open(null, address, option, access(needsCertificate(urls)), tls(urls)));
+      open.put(address, open(null, address, option, access(urls), tls(urls)));
     }
     return wanted.stream().map(Listener::address).map(open::get).toList();
   }
@@ -134,21 +120,20 @@ final class NodePorts {
   /// Opens the ports for monitoring, which answer at once.
   void openForMonitoring() {
     for (List<Listener> urls : ports(settings.etcd().monitoring()).values()) {
-      Routes table = routes.forMonitoring(access(needsCertificate(urls)));
+      Routes table = routes.forMonitoring(access(urls));
       open(table, urls.getFirst().address(), "--listen-metrics-urls", tls(urls)).start();
     }
   }
 
   /// Opens the port for operators, which answers only after [HttpPort#start].
   HttpPort openForOperators() {
-    return open(routes.forOperators(access), settings.http(), "--http", tls(log::warn));
+    return open(routes.forOperators(access()), settings.http(), "--http", tls(log::warn));
   }
 
   private HttpPort open(Routes table, Address address, String option, PortTls tls) {
     try {
-      InetSocketAddress resolved =
-          new InetSocketAddress(InetAddress.getByName(address.host()), address.port());
-      HttpPort port = HttpPort.bind(resolved, table, connections, io, tls);
+
+      HttpPort port = HttpPort.bind(Channels.resolve(address), table, connections, io, tls);
       taken.accept(port::close);
       return port;
     } catch (IOException e) {
@@ -156,10 +141,12 @@ final class NodePorts {
     }
   }
 
-  private AccessControl access(boolean isRequired) {
+  /// The rules of a port for clients only, or for monitoring.
+  private AccessControl access(List<Listener> port) {
+    boolean namesUsers = settings.etcd().certificatesNameUsers();
     return new AccessControl(
-        routes.services().identities(),
-        AccessControl.Port.forClients(isRequired, settings.etcd().certificatesNameUsers()));
+        routes.services().identities,
+        AccessControl.Port.forClients(needsCertificate(port), namesUsers));
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain
@@ -177,18 +164,17 @@ final class NodePorts {
     TlsVersion lowest =
         port.stream().map(Listener::lowest).max(TlsVersion::compareTo).orElseThrow();
     boolean alsoPlain = port.stream().anyMatch(url -> url.identity() == null);
-    return needsCertificate(port)
-        ? PortTls.of(identity, lowest, false, log::warn)
-        : PortTls.withoutClientCertificates(identity, lowest, alsoPlain, log::warn);
+    return PortTls.of(identity, needsCertificate(port), lowest, alsoPlain, log::warn);
   }
 
   /// @param refusals takes a line when a connection is refused, at a limited rate
   private PortTls tls(Consumer<String> refusals) {
     NodeTls wanted = settings.tls();
-    return wanted == null
-        ? PortTls.none(refusals)
-        : PortTls.of(
-            wanted.identity(), wanted.lowest(), wanted.mode() != NodeTls.Mode.REQUIRE, refusals);
+    if (wanted == null) {
+      return PortTls.none(refusals);
+    }
+    boolean alsoPlain = wanted.mode() != NodeTls.Mode.REQUIRE;
+    return PortTls.of(wanted.identity(), true, wanted.lowest(), alsoPlain, refusals);
   }
 
   /// The name of an option of `raftctl node` or of `raftctl etcd`, whichever has started this node.

@@ -21,7 +21,6 @@ import io.raftctl.server.live.EventClock;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.server.live.LocalEvents;
 import io.raftctl.server.members.KnownMembers;
-import io.raftctl.server.members.MovedHost;
 import io.raftctl.server.members.Registration;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.LivePage;
@@ -131,9 +130,7 @@ public final class NodeServer implements AutoCloseable {
     MachineFaults faults = settings.faults() ? new MachineFaults() : null;
     NodeClock clock = faults == null ? NodeClock.SYSTEM : faults.clock();
     Node node = new Node(settings.id(), clock, new AccessFile(settings.data()).read());
-    NodeStarter starter =
-        (transport, listener, taken) ->
-            StoredNode.start(node, settings, faults, machine, transport, listener, taken);
+    NodeStarter starter = new StoredNode(node, settings, faults, machine);
     return serve(settings, node, machine, faults, starter, pages, log);
   }
 
@@ -223,9 +220,7 @@ public final class NodeServer implements AutoCloseable {
       taken.push(() -> releasePackets(packets));
     }
     if (program != null) {
-      ProgramHealthCheck check = new ProgramHealthCheck(served, program, admin, log::warn);
-      taken.push(check::close);
-      check.start();
+      taken.push(new ProgramHealthCheck(served, program, admin, log::warn).start());
     }
     introduce(served, admin);
     taken.push(this::handOver);
@@ -249,7 +244,7 @@ public final class NodeServer implements AutoCloseable {
     }
     taken.push(layer::close);
     NodeMetrics metrics =
-        new NodeMetrics(served, layer, settings.etcd(), certificates, budget, connections);
+        new NodeMetrics(served, layer, settings.etcd(), certificates, connections);
     RouteTable routes =
         new RouteTable(served, settings.etcd(), layer, page, pages.login(), metrics);
     NodePorts ports = new NodePorts(settings, routes, io, connections, log, taken::push);
@@ -278,17 +273,15 @@ public final class NodeServer implements AutoCloseable {
   private void introduce(ServedNode served, PeerAdmin admin) {
     Registration introduction =
         new Registration(
+            settings,
             served,
             knownMembers,
-            new MovedHost(served, admin, knownMembers, listening, log::warn),
-            settings.join(),
-            settings.etcd().isOfEtcdCommand(),
+            listening,
             () -> incarnation,
             admin,
             log::warn,
             expelled::complete);
-    taken.push(introduction::close);
-    introduction.start();
+    taken.push(introduction.start());
   }
 
   private void beginProgram() {

@@ -17,6 +17,7 @@ import io.raftctl.server.etcd.KvMethods;
 import io.raftctl.server.etcd.LeaseMethods;
 import io.raftctl.server.etcd.MaintenanceMethods;
 import io.raftctl.server.etcd.WatchMethod;
+import io.raftctl.server.etcd.json.JsonGateway;
 import io.raftctl.server.etcd.members.ClusterMethods;
 import io.raftctl.server.etcd.members.KnownAttributes;
 import io.raftctl.server.grpc.AdminMethods;
@@ -45,7 +46,9 @@ import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.PeerService;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -55,17 +58,20 @@ import org.jspecify.annotations.Nullable;
 /// The service layer of a node, with its real threads and its connections to other nodes, and the
 /// methods of gRPC that call it.
 public final class NodeServices implements AutoCloseable {
+  final CommandService commands;
+  public final AdminService admin;
+  final MemberService members;
+  final TokenService tokens;
+  public final Identities identities;
+  public final RequestReports reports;
+
+  /// Null if a program is the state machine.
+  public final @Nullable StoreService store;
+
   private final Background background;
   private final KnownAttributes attributes;
   private final PeerChannels channels;
-  private final CommandService commands;
-  private final AdminService admin;
-  private final MemberService members;
-  private final TokenService tokens;
-  private final Identities identities;
-  private final RequestReports reports;
   private final LeaderRequirement requirement;
-  private final @Nullable StoreService store;
   private final List<RpcMethod<?, ?>> ownMethods = new ArrayList<>();
   private final List<RpcMethod<?, ?>> etcdMethods = new ArrayList<>();
 
@@ -150,48 +156,16 @@ public final class NodeServices implements AutoCloseable {
     return all;
   }
 
-  public List<RpcMethod<?, ?>> etcdMethods() {
-    return etcdMethods;
-  }
-
-  /// Null if a program is the state machine.
-  public @Nullable StoreService store() {
-    return store;
-  }
-
-  public RequestReports reports() {
-    return reports;
-  }
-
-  public LeaderRequirement requirement() {
-    return requirement;
-  }
-
-  public Identities identities() {
-    return identities;
-  }
-
-  CommandService commands() {
-    return commands;
-  }
-
-  public AdminService admin() {
-    return admin;
-  }
-
-  MemberService members() {
-    return members;
-  }
-
-  TokenService tokens() {
-    return tokens;
+  /// The methods of etcd as JSON, for one port.
+  public JsonGateway gateway(AccessControl access) {
+    Map<String, RpcMethod<?, ?>> byName = new HashMap<>();
+    etcdMethods.forEach(method -> byName.put(method.name(), method));
+    return new JsonGateway(byName, access, requirement, reports);
   }
 
   @Override
   public void close() {
-    if (store != null) {
-      store.close();
-    }
+
     channels.close();
   }
 }

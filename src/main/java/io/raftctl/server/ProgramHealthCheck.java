@@ -3,11 +3,10 @@ package io.raftctl.server;
 import io.raftctl.proto.v1.RepliesReply;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.PeerAdmin;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.Replies;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Checks the program that is the state machine of this node. It reports a program that does not
@@ -16,14 +15,13 @@ import java.util.function.Consumer;
 /// A follower asks the leader four times a second for new replies, at eight bytes an entry. Each
 /// program is thus compared with the leader's, and two programs that agree with the leader's agree
 /// with each other. Replies that the leader has dropped ([Replies#SIZE] entries later) are skipped.
-final class ProgramHealthCheck implements AutoCloseable {
+final class ProgramHealthCheck {
   private static final long PAUSE_MILLIS = 250;
 
   private final ServedNode served;
   private final ExecMachine program;
   private final PeerAdmin peers;
   private final Consumer<String> log;
-  private final CountDownLatch closed = new CountDownLatch(1);
 
   /// The last index whose reply was compared. Owned by the thread of this class.
   private long compared;
@@ -36,21 +34,16 @@ final class ProgramHealthCheck implements AutoCloseable {
     this.log = log;
   }
 
-  void start() {
-    Thread.ofPlatform().daemon().name("program-health").start(this::run);
+  /// @return the action that ends the checks
+  Runnable start() {
+    return Blocking.repeat("program-health", PAUSE_MILLIS, this::check);
   }
 
-  private void run() {
-    try {
-      while (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        program.health().reportSilence(log);
-        NodeId leader = served.node().status().leader();
-        if (leader != null && !leader.equals(served.id()) && !program.health().differs()) {
-          compareWith(leader);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // No code interrupts this thread.
+  private void check() {
+    program.health().reportSilence(log);
+    NodeId leader = served.node().status().leader();
+    if (leader != null && !leader.equals(served.id()) && !program.health().differs()) {
+      compareWith(leader);
     }
   }
 
@@ -86,10 +79,5 @@ final class ProgramHealthCheck implements AutoCloseable {
   private static Replies.Slice slice(RepliesReply reply) {
     long[] hashes = reply.getHashesList().stream().mapToLong(Long::longValue).toArray();
     return new Replies.Slice(reply.getFirstIndex(), hashes, reply.getFirstReply());
-  }
-
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

@@ -6,7 +6,7 @@ import static io.raftctl.security.ClientRole.OPERATE;
 import static io.raftctl.security.ClientRole.READ;
 import static io.raftctl.security.ClientRole.WRITE;
 import static io.raftctl.server.http.HttpProblems.line;
-import static io.raftctl.server.routes.AdminRoutes.ok;
+import static io.raftctl.server.http.RouteResponse.ok;
 import static io.raftctl.server.routes.Route.Trait.SHOWS_ALL_KEYS;
 import static io.raftctl.server.routes.Route.Trait.STORE;
 import static io.raftctl.server.routes.Route.Trait.TEXT;
@@ -35,7 +35,6 @@ import io.raftctl.server.routes.ToolRoutes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
-import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.store.StoreService;
 import java.io.IOException;
@@ -73,12 +72,10 @@ record RouteTable(
                   ? route.with(WITHOUT_USER)
                   : route);
     }
-    StoreService store = services.store();
+    StoreService store = services.store;
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
-      JsonGateway gateway =
-          new JsonGateway(
-              services.etcdMethods(), access, services.requirement(), services.reports());
+      JsonGateway gateway = services.gateway(access);
       String version =
           "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%2$s\",\"storage\":\"%2$s\"}"
               .formatted(EtcdSettings.VERSION, EtcdSettings.CLUSTER_VERSION);
@@ -99,26 +96,25 @@ record RouteTable(
   }
 
   private List<Route> own() {
-    CommandRoutes commands = new CommandRoutes(served, services.commands());
-    AdminRoutes admin =
-        new AdminRoutes(served, services.admin(), services.members(), services.tokens());
+    CommandRoutes commands = new CommandRoutes(served, services.commands);
+    AdminRoutes admin = new AdminRoutes(served, services.admin, services.members, services.tokens);
     return List.of(
         Route.of("POST /v1/submit", WRITE, commands::submit).takes("node"),
         Route.of("POST /v1/read", READ, commands::read).with(WAITS),
         Route.of("POST /v1/outcome", WRITE, commands::outcome),
         Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis"),
         quick("GET /v1/status", READ, () -> ok(served.report().json())),
-        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin().cluster().json())),
+        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin.cluster().json())),
         blocking("GET /v1/log", READ, admin::log)
             .takes("from", "waitMillis")
             .with(SHOWS_ALL_KEYS, WAITS),
         Route.of("GET /v1/events", READ, this::events)
             .takes("after", "follow", "node", "record")
             .with(SHOWS_ALL_KEYS),
-        quick("GET /v1/members", READ, () -> ok(services.members().list().json())),
+        quick("GET /v1/members", READ, () -> ok(services.members.list().json())),
         blocking("POST /v1/members", OPERATE, admin::changeMembers),
         Route.of("POST /v1/leader/transfer", OPERATE, admin::transfer),
-        quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens().list().json())),
+        quick("GET /v1/tokens", OPERATE, () -> ok(services.tokens.list().json())),
         blocking("POST /v1/tokens", OPERATE, admin::createToken),
         blocking("POST /v1/tokens/revoke", OPERATE, admin::revokeToken),
         blocking("POST /v1/delay", BREAK, admin::delay),
@@ -131,7 +127,7 @@ record RouteTable(
   /// had no leader since its start.
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
     if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
-      services.admin().requireKnownUsers(caller);
+      services.admin.requireKnownUsers(caller);
     }
     return completedFuture(page.events(request));
   }
@@ -139,11 +135,11 @@ record RouteTable(
   /// Tools look for the metrics and the health of an etcd on the ports for clients.
   private List<Route> monitoring() {
     Route metrics = blocking("GET /metrics", METRICS, this::metrics).takesAny();
-    StoreService store = services.store();
+    StoreService store = services.store;
     if (store == null) {
       return List.of(metrics);
     }
-    HealthProbe probe = new HealthProbe(served, store, services.admin());
+    HealthProbe probe = new HealthProbe(served, store, services.admin);
     List<Route> table = new ArrayList<>(List.of(metrics));
     table.add(Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER));
     for (String path : List.of("/livez", "/livez/*", "/readyz", "/readyz/*")) {
@@ -164,7 +160,7 @@ record RouteTable(
   Routes forOperators(AccessControl access) {
     Login login = new Login(access, page::page, loginForm);
     ToolRoutes tools = new ToolRoutes(served);
-    FaultControl faults = served.faults();
+    MachineRoutes machine = new MachineRoutes(served.faults());
     List<Route> table = new ArrayList<>(own());
     table.removeIf(route -> OF_THE_PAGE.stream().noneMatch(route.pattern()::endsWith));
     table.addAll(
@@ -173,14 +169,8 @@ record RouteTable(
             blocking("POST /", null, login::submit).takesAny(),
             tool("/block", BREAK, (request, _) -> tools.changeLinks(request, true)),
             tool("/unblock", BREAK, (request, _) -> tools.changeLinks(request, false)),
-            tool(
-                "/disk",
-                BREAK,
-                (request, _) -> MachineRoutes.disk(request, faults.machine().disk())),
-            tool(
-                "/clock",
-                BREAK,
-                (request, _) -> MachineRoutes.clock(request, faults.machine().clock())),
+            tool("/disk", BREAK, (request, _) -> machine.disk(request)),
+            tool("/clock", BREAK, (request, _) -> machine.clock(request)),
             tool("/status", READ, (_, _) -> ok(served.report().json())),
             tool("/metrics", METRICS, this::metrics),
             tool("/test", null, (_, _) -> line(204, "")),
@@ -193,8 +183,8 @@ record RouteTable(
   }
 
   private Routes router(List<Route> table, AccessControl access) {
-    int commandBytesMax = services.commands().admission().commandBytesMax();
-    return new Router(table, access, served::hosts, services.reports(), commandBytesMax);
+    int commandBytesMax = services.commands.admission().commandBytesMax();
+    return new Router(table, access, served::hosts, services.reports, commandBytesMax);
   }
 
   /// A route for which GET and POST have the same effect, so that `curl http://HOST:9090/block`

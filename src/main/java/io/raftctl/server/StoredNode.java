@@ -32,32 +32,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the production node on its data directory.
-final class StoredNode {
+///
+/// @param faults the faults of the disk and the clock, if the node was started with `--faults`
+record StoredNode(
+    Node node, NodeSettings settings, @Nullable MachineFaults faults, StateMachine machine)
+    implements NodeServer.NodeStarter {
   /// The year 2020. A clock that was never set still gives a high revision.
   private static final long CLOCK_SECONDS_MIN = 1_600_000_000;
 
   /// The year 2223. Revisions stay below 2^53, up to which jq and JavaScript read numbers exactly.
   private static final long CLOCK_SECONDS_MAX = 8_000_000_000L;
 
-  private StoredNode() {}
-
-  /// See [NodeServer.NodeStarter].
-  ///
-  /// @param faults the faults of the disk and the clock, if the node was started with `--faults`
-  static void start(
-      Node node,
-      NodeSettings settings,
-      @Nullable MachineFaults faults,
-      StateMachine machine,
-      Transport transport,
-      NodeListener listener,
-      Consumer<Runnable> taken) {
+  @Override
+  public void start(Transport transport, NodeListener listener, Consumer<Runnable> taken) {
     try {
       ExecutorService background =
           Executors.newSingleThreadExecutor(
               Thread.ofPlatform().name("prepare-" + settings.id()).daemon().factory());
       taken.accept(background::shutdown);
-      requireNoOtherOwner(settings);
+      requireNoOtherOwner();
       FileDisk directory = FileDisk.open(settings.data());
       taken.accept(directory::close);
       Disk disk = faults == null ? directory : new FaultyDisk(directory, faults.disk());
@@ -70,7 +63,7 @@ final class StoredNode {
       RunningNode running =
           RunningNode.start(
               node,
-              raft(settings, DataDirectory.identity(disk)),
+              raft(DataDirectory.identity(disk)),
               new NodeStorage(store, snapshots, settings.snapshotBytes()),
               transport,
               machine,
@@ -85,7 +78,7 @@ final class StoredNode {
     }
   }
 
-  private static RaftConfig raft(NodeSettings settings, DataDirectory.Identity identity) {
+  private RaftConfig raft(DataDirectory.Identity identity) {
     RaftConfig config = settings.raft(identity.incarnation());
     RestoreOptions changes = identity.origin().options();
     if (identity.origin().equals(DataDirectory.Origin.NONE)) {
@@ -106,7 +99,7 @@ final class StoredNode {
 
   /// Opening a directory writes to its file `LOCK`. The directory of another node must stay
   /// untouched.
-  private static void requireNoOtherOwner(NodeSettings settings) throws IOException {
+  private void requireNoOtherOwner() throws IOException {
     if (Files.isRegularFile(settings.data().resolve(DataDirectory.IDENTITY))) {
       try (FileDisk disk = FileDisk.openForReading(settings.data())) {
         DataDirectory.requireNoOtherOwner(disk, settings.cluster(), settings.id());

@@ -67,7 +67,21 @@ public record CommandService(
       Caller caller, Request request, byte[] command, Duration timeout, Consumer<Answer> done) {
     admission.admitAttempt(caller, request);
     RequestId id = caller.writeId();
-    propose(id == null ? null : firstTry(id), command, timeout, done);
+    if (id == null) {
+      propose(null, command, timeout, done);
+      return;
+    }
+    propose(
+        firstTry(id),
+        command,
+        timeout,
+        outcome -> {
+          if (outcome instanceof Answer.Unavailable(_, boolean isFull) && isFull) {
+            unlessApplied(id, 0, caller.timeout(), done, () -> done.accept(outcome));
+          } else {
+            done.accept(outcome);
+          }
+        });
   }
 
   /// Submits a change of the tokens or the users. The caller has checked the client's roles.
@@ -85,18 +99,27 @@ public record CommandService(
         || store == null
         || !(lacksQuota(store, command) || hasAlarm(store, command))) {
       proposeWithinQuota(header, command, timeout, done);
-      return;
+    } else {
+      Runnable proposal = () -> proposeWithinQuota(header, command, timeout, done);
+      unlessApplied(header.id(), header.since(), timeout, done, proposal);
     }
-    // An earlier attempt may have been applied while there was room.
+  }
+
+  /// Answers a write that finds no room with the reply to an earlier attempt, which may have been
+  /// applied while there was room.
+  ///
+  /// @param otherwise runs instead of `done` if no attempt was applied
+  private void unlessApplied(
+      RequestId id, long since, Duration timeout, Consumer<Answer> done, Runnable otherwise) {
     node.request(
-        new NodeRequest.StateOf(header.id(), header.since()),
+        new NodeRequest.StateOf(id, since),
         timeout,
         earlier -> {
           if (earlier
               instanceof Answer.Known(_, RequestState.Applied(LogPosition at, Reply first))) {
             done.accept(new Answer.Done(new EntryId(at.term(), at.index()), first));
           } else if (earlier instanceof Answer.Known) {
-            proposeWithinQuota(header, command, timeout, done);
+            otherwise.run();
           } else {
             done.accept(earlier);
           }

@@ -69,7 +69,7 @@ class StoredNodeTest {
     NodeSettings settings = TestServer.alone(folder.resolve("data"));
     Node node = TestNodes.starting(settings.id());
     var _ = node.when(status -> !statuses.add(status));
-    StoredNode.start(node, settings, null, machine, _ -> {}, new Unheard(), taken::push);
+    new StoredNode(node, settings, null, machine).start(_ -> {}, new Unheard(), taken::push);
     return node;
   }
 

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +49,7 @@ public final class Connections {
   public final LongAdder etcdSentBytes = new LongAdder();
 
   public final LongAdder etcdReceivedBytes = new LongAdder();
-  private final AtomicInteger openCount = new AtomicInteger();
+  private volatile int openCount;
 
   private final Budget budget;
   private final EventExecutor thread;
@@ -104,7 +103,7 @@ public final class Connections {
     Connection connection =
         new Connection(this, channel, ofOperators, mayUseTls ? TLS_BYTES : PLAIN_BYTES);
     open.add(connection);
-    openCount.set(open.size());
+    openCount = open.size();
     if (!takeClientPlace(connection) && !takeGuestPlace(connection)) {
       connection.evict();
     }
@@ -159,7 +158,7 @@ public final class Connections {
 
   private void remove(Connection connection) {
     open.remove(connection);
-    openCount.set(open.size());
+    openCount = open.size();
     move(connection, Place.NONE, null);
   }
 
@@ -195,10 +194,10 @@ public final class Connections {
 
   /// The number of open connections. Any thread may call.
   public int openCount() {
-    return openCount.get();
+    return openCount;
   }
 
-  Budget budget() {
+  public Budget budget() {
     return budget;
   }
 
@@ -206,8 +205,10 @@ public final class Connections {
     return seconds;
   }
 
-  /// Whether other clients wait for memory, or were refused it, that a client holds which has not
-  /// sent (`isReply` false) or read (true) anything since this second.
+  /// Whether a client has stalled for too long while other clients need its memory.
+  ///
+  /// @param stalledSince the second of the client's last progress
+  /// @param isReply whether it has stopped reading a reply; otherwise it has stopped sending
   boolean isInTheWay(int stalledSince, boolean isReply) {
     boolean isNeeded =
         isReply

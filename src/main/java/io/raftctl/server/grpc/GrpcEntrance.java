@@ -104,7 +104,7 @@ public record GrpcEntrance(
         requirement.add(replies);
       }
       call.request(1);
-      return new Listener<>(requests, replies, request -> method.logAct(report, request));
+      return listener(requests, replies, request -> method.logAct(report, request));
     } catch (RuntimeException refusal) {
       replies.end(refusal);
       return new ServerCall.Listener<>() {};
@@ -112,55 +112,49 @@ public record GrpcEntrance(
   }
 
   /// Passes the events of a call on. Only the thread that serves the sockets calls it.
-  private final class Listener<Q> extends ServerCall.Listener<Q> {
-    private final RequestStream<Q> requests;
-    private final Replies<?> replies;
-    private final Consumer<Q> log;
+  private <Q> ServerCall.Listener<Q> listener(
+      RequestStream<Q> requests, Replies<?> replies, Consumer<Q> log) {
+    return new ServerCall.Listener<>() {
 
-    Listener(RequestStream<Q> requests, Replies<?> replies, Consumer<Q> log) {
-      this.requests = requests;
-      this.replies = replies;
-      this.log = log;
-    }
-
-    @Override
-    public void onMessage(Q request) {
-      try {
-        log.accept(request);
-        requests.onRequest(request);
-      } catch (RuntimeException refusal) {
-        replies.end(refusal);
-      }
-    }
-
-    @Override
-    public void onHalfClose() {
-      try {
-        if (!replies.hasEnded) {
-          requests.onLastRequest();
+      @Override
+      public void onMessage(Q request) {
+        try {
+          log.accept(request);
+          requests.onRequest(request);
+        } catch (RuntimeException refusal) {
+          replies.end(refusal);
         }
-      } catch (RuntimeException refusal) {
-        replies.end(refusal);
       }
-    }
 
-    @Override
-    public void onReady() {
-      requests.onReady();
-    }
+      @Override
+      public void onHalfClose() {
+        try {
+          if (!replies.hasEnded) {
+            requests.onLastRequest();
+          }
+        } catch (RuntimeException refusal) {
+          replies.end(refusal);
+        }
+      }
 
-    @Override
-    public void onCancel() {
-      replies.abandon();
-      onComplete();
-    }
+      @Override
+      public void onReady() {
+        requests.onReady();
+      }
 
-    /// The stream may not know of the end, if an exception or the [LeaderRequirement] caused it.
-    @Override
-    public void onComplete() {
-      requirement.remove(replies);
-      requests.onCancel();
-    }
+      @Override
+      public void onCancel() {
+        replies.abandon();
+        onComplete();
+      }
+
+      /// The stream may not know of the end, if an exception or the [LeaderRequirement] caused it.
+      @Override
+      public void onComplete() {
+        requirement.remove(replies);
+        requests.onCancel();
+      }
+    };
   }
 
   private static final class Replies<A> implements ReplyStream<A> {

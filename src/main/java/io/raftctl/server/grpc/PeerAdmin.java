@@ -1,5 +1,6 @@
 package io.raftctl.server.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -84,17 +85,12 @@ public final class PeerAdmin implements Peers, AutoCloseable {
   }
 
   private StatusAnswer status(NodeId node, Address address, Duration atMost) {
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    Metadata headers = CallHeaders.ofNode(served.node());
     try {
-      StatusRequest request = StatusRequest.getDefaultInstance();
       StatusReply reply =
           channels
-              .call(
-                  address,
-                  AdminGrpc.getStatusMethod(),
-                  request,
-                  CallHeaders.ofNode(served.node()),
-                  atMost,
-                  true)
+              .call(address, AdminGrpc.getStatusMethod(), request, headers, atMost, true)
               .join();
       boolean expected =
           reply.getId().equals(node.value()) && reply.getCluster().equals(served.cluster());

@@ -114,110 +114,101 @@ public final class PeerChannels implements AutoCloseable {
       Duration timeout,
       boolean isRepeatable) {
     Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    Call<Q, A> call = new Call<>(address, method, request, headers, deadline, isRepeatable);
-    call.start();
-    return call.result;
+    CompletableFuture<A> result = new CompletableFuture<>();
+    start(
+        new Call<>(
+            address, method, request, headers, deadline, isRepeatable, new Departure(), result));
+    return result;
   }
 
-  private final class Call<Q, A> {
-    private final Address address;
-    private final MethodDescriptor<Q, A> method;
-    private final Q request;
-    private final Metadata headers;
-    private final Deadline deadline;
-    private final boolean isRepeatable;
-    private final Departure departure = new Departure();
-    private final CompletableFuture<A> result = new CompletableFuture<>();
+  private record Call<Q, A>(
+      Address address,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Metadata headers,
+      Deadline deadline,
+      boolean isRepeatable,
+      Departure departure,
+      CompletableFuture<A> result) {}
 
-    Call(
-        Address address,
-        MethodDescriptor<Q, A> method,
-        Q request,
-        Metadata headers,
-        Deadline deadline,
-        boolean isRepeatable) {
-      this.address = address;
-      this.method = method;
-      this.request = request;
-      this.headers = headers;
-      this.deadline = deadline;
-      this.isRepeatable = isRepeatable;
+  private void start(Call<?, ?> call) {
+    Kept used = current(call.address);
+    if (used != null) {
+      send(call, used, true);
+      return;
     }
-
-    void start() {
-      Kept used = current(address);
-      if (used != null) {
-        send(used, true);
-        return;
-      }
-      Thread.ofVirtual()
-          .name("resolve " + address)
-          .start(
-              () -> {
-                try {
-                  send(open(address), false);
-                } catch (UnknownHostException e) {
-                  Status unknown =
-                      Status.UNAVAILABLE.withDescription("its name cannot be resolved");
-                  result.completeExceptionally(new NoAnswerException(unknown.withCause(e), false));
-                }
-              });
-    }
-
-    private void send(Kept connection, boolean wasKept) {
-      boolean wasReady = connection.isReady();
-      CallOptions options =
-          CallOptions.DEFAULT
-              .withDeadline(deadline)
-              .withStreamTracerFactory(departure)
-              .withMaxInboundMessageSize(Integer.MAX_VALUE);
-      // In the context of a client's call, the end of that call would cancel this one.
-      Context outer = Context.ROOT.attach();
-      try {
-        ClientCall<Q, A> call = connection.channel.newCall(method, options);
-        Metadata copy = new Metadata();
-        copy.merge(headers);
-        call.start(
-            new ClientCall.Listener<>() {
-              @Override
-              public void onMessage(A reply) {
-                connection.transport = departure.transport;
-                result.complete(reply);
+    Thread.ofVirtual()
+        .name("resolve " + call.address)
+        .start(
+            () -> {
+              try {
+                send(call, open(call.address), false);
+              } catch (UnknownHostException e) {
+                Status unknown = Status.UNAVAILABLE.withDescription("its name cannot be resolved");
+                call.result.completeExceptionally(
+                    new NoAnswerException(unknown.withCause(e), false));
               }
+            });
+  }
 
-              @Override
-              public void onClose(Status status, Metadata trailers) {
-                if (!result.isDone()) {
-                  failed(status.asRuntimeException(trailers), connection, wasKept, wasReady);
-                }
+  private <Q, A> void send(Call<Q, A> call, Kept connection, boolean wasKept) {
+    boolean wasReady = connection.isReady();
+    CallOptions options =
+        CallOptions.DEFAULT
+            .withDeadline(call.deadline)
+            .withStreamTracerFactory(call.departure)
+            .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    // In the context of a client's call, the end of that call would cancel this one.
+    Context outer = Context.ROOT.attach();
+    try {
+      ClientCall<Q, A> attempt = connection.channel.newCall(call.method, options);
+      Metadata copy = new Metadata();
+      copy.merge(call.headers);
+      attempt.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onMessage(A reply) {
+              connection.transport = call.departure.transport;
+              call.result.complete(reply);
+            }
+
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              if (!call.result.isDone()) {
+                failed(call, status.asRuntimeException(trailers), connection, wasKept, wasReady);
               }
-            },
-            copy);
-        call.request(2);
-        call.sendMessage(request);
-        call.halfClose();
-      } finally {
-        Context.ROOT.detach(outer);
-      }
+            }
+          },
+          copy);
+      attempt.request(2);
+      attempt.sendMessage(call.request);
+      attempt.halfClose();
+    } finally {
+      Context.ROOT.detach(outer);
     }
+  }
 
-    /// Drops the connection of a request without an answer. But opening a connection to a distant
-    /// node can take most of the time, so one that was not ready before is kept after a timeout.
-    private void failed(
-        StatusRuntimeException failure, Kept connection, boolean wasKept, boolean wasReady) {
-      if (NodeRefusal.is(failure)) {
-        result.completeExceptionally(failure);
-        return;
-      }
-      boolean isLate = failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
-      if (!isLate || wasReady) {
-        giveUp(address, connection);
-      }
-      if (isLate || !wasKept || (departure.seen && !isRepeatable)) {
-        result.completeExceptionally(new NoAnswerException(failure.getStatus(), departure.seen));
-      } else {
-        start();
-      }
+  /// Drops the connection of a request without an answer. But opening a connection to a distant
+  /// node can take most of the time, so one that was not ready before is kept after a timeout.
+  private void failed(
+      Call<?, ?> call,
+      StatusRuntimeException failure,
+      Kept connection,
+      boolean wasKept,
+      boolean wasReady) {
+    if (NodeRefusal.is(failure)) {
+      call.result.completeExceptionally(failure);
+      return;
+    }
+    boolean isLate = failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+    if (!isLate || wasReady) {
+      giveUp(call.address, connection);
+    }
+    if (isLate || !wasKept || (call.departure.seen && !call.isRepeatable)) {
+      call.result.completeExceptionally(
+          new NoAnswerException(failure.getStatus(), call.departure.seen));
+    } else {
+      start(call);
     }
   }
 

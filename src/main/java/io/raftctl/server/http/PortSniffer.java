@@ -39,7 +39,6 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int TELLING_BYTES = 4;
-  private static final Duration FIRST_BYTES_MAX = Duration.ofSeconds(10);
 
   private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
       InternalProtocolNegotiators.serverPlaintext();
@@ -50,11 +49,8 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
   private final GrpcMethods methods;
   private final Duration firstBytesMax;
 
-  public PortSniffer(Routes routes, PortTls tls, Connections connections, GrpcMethods methods) {
-    this(routes, tls, connections, methods, FIRST_BYTES_MAX);
-  }
-
-  PortSniffer(
+  /// @param firstBytesMax the time for which a new connection may stay silent
+  public PortSniffer(
       Routes routes,
       PortTls tls,
       Connections connections,

@@ -36,20 +36,16 @@ public final class PortTls {
 
   /// For a port that uses TLS.
   ///
-  /// @param alsoPlain whether plain text is accepted too, because the cluster is moving to TLS
+  /// @param asks whether clients may show a certificate
+  /// @param alsoPlain whether plain text is accepted too, as while the cluster moves to TLS
   /// @param log takes a line when a connection is refused, at a limited rate
   public static PortTls of(
-      TlsIdentity identity, TlsVersion lowest, boolean alsoPlain, Consumer<String> log) {
-    return new PortTls(new TlsConnections(identity, true, lowest, log), alsoPlain, log);
-  }
-
-  /// For a port that uses TLS, and does not ask clients for certificates.
-  ///
-  /// @param alsoPlain whether plain text is accepted too
-  /// @param log takes a line when a connection is refused, at a limited rate
-  public static PortTls withoutClientCertificates(
-      TlsIdentity identity, TlsVersion lowest, boolean alsoPlain, Consumer<String> log) {
-    return new PortTls(new TlsConnections(identity, false, lowest, log), alsoPlain, log);
+      TlsIdentity identity,
+      boolean asks,
+      TlsVersion lowest,
+      boolean alsoPlain,
+      Consumer<String> log) {
+    return new PortTls(new TlsConnections(identity, asks, lowest, log), alsoPlain, log);
   }
 
   /// For a port that uses plain text only.

@@ -1,5 +1,6 @@
 package io.raftctl.server.http;
 
+import com.grack.nanojson.JsonWriter;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Share;
 import java.io.IOException;
@@ -112,6 +113,10 @@ public record RouteResponse(
   public static RouteResponse json(int status, String json) {
     return new RouteResponse(
         status, "application/json", (json + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static RouteResponse ok(Map<String, ?> fields) {
+    return json(200, JsonWriter.string(fields));
   }
 
   /// Writes the whole body, from `stream` if there is one, otherwise from `body`.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /// `--peers` may rightly name another address than `--listen`, for example in a container or behind
 /// NAT. In that case the other nodes connect to this node within a second. If some of them answer
 /// this node and none connects to it, `--peers` is out of date.
-public final class MovedHost {
+final class MovedHost {
   /// `--peers` is out of date if other nodes answer this many requests in a row and none connects.
   private static final int ANSWERS = 8;
 
@@ -24,7 +24,7 @@ public final class MovedHost {
   private int answers;
 
   /// @param listening the address on which this node listens
-  public MovedHost(
+  MovedHost(
       ServedNode served,
       PeerAdmin peers,
       KnownMembers knownMembers,

@@ -7,16 +7,14 @@ import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.server.NodeSettings;
 import io.raftctl.server.grpc.PeerAdmin;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -26,90 +24,81 @@ import java.util.function.LongSupplier;
 ///
 /// Only the log shows the result. A node that is killed while it joins therefore continues after
 /// its restart.
-public final class Registration implements AutoCloseable {
+public final class Registration {
   private static final long PAUSE_MILLIS = 250;
 
   /// After this many pauses without a known leader, this node may ask even if its own log needs no
   /// change: the leader's log may have an old address of this node.
   private static final int LEADERLESS_PAUSES = 8;
 
+  private final NodeSettings settings;
   private final ServedNode served;
   private final KnownMembers knownMembers;
   private final MovedHost host;
-  private final List<Address> seeds;
-  private final boolean keepsUpdates;
   private final LongSupplier incarnation;
   private final PeerAdmin peers;
   private final Consumer<String> expelled;
   private final RateLimitedLog limitedLog;
-  private final CountDownLatch closed = new CountDownLatch(1);
 
   /// Whether the current log has had the address of this node since its start.
   private boolean wasRecorded;
 
+  /// The pauses in a row without a known leader.
+  private int leaderless;
+
   /// @param knownMembers the addresses of the cluster's nodes, this one included
-  /// @param seeds members of the cluster to join; empty if the settings name none
-  /// @param keepsUpdates whether another address that an operator enters while this node runs stays
-  ///   in the log, as after `etcdctl member update`
+  /// @param listening the address on which this node listens
   /// @param incarnation the incarnation of the data directory
   /// @param expelled receives the reason if the cluster does not accept this node. If this node's
   ///   settings are wrong, the reason ends with a hint, after a semicolon
   public Registration(
+      NodeSettings settings,
       ServedNode served,
       KnownMembers knownMembers,
-      MovedHost host,
-      List<Address> seeds,
-      boolean keepsUpdates,
+      Address listening,
       LongSupplier incarnation,
       PeerAdmin peers,
       Consumer<String> log,
       Consumer<String> expelled) {
+    this.settings = settings;
     this.served = served;
     this.knownMembers = knownMembers;
-    this.host = host;
-    this.seeds = seeds;
-    this.keepsUpdates = keepsUpdates;
+    this.host = new MovedHost(served, peers, knownMembers, listening, log);
     this.incarnation = incarnation;
     this.peers = peers;
     this.expelled = expelled;
     this.limitedLog = new RateLimitedLog(log);
   }
 
-  public void start() {
-    Thread.ofPlatform().daemon().name("introduction").start(this::run);
+  /// @return the action that stops the requests
+  public Runnable start() {
+    return Blocking.repeat("introduction", PAUSE_MILLIS, this::check);
   }
 
-  private void run() {
-    try {
-      int leaderless = 0;
-      while (!closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        boolean isCurrent = served.node().hasCaughtUp();
-        NodeStatus status = served.node().status();
-        if (status.removed().contains(served.id())) {
-          expelled.accept(MembershipChange.refusalOfRemoved(served.id()));
-          return;
-        }
-        leaderless = status.leader() == null ? leaderless + 1 : 0;
-        if (leaderless >= LEADERLESS_PAUSES && status.members().contains(served.id())) {
-          host.look();
-        }
-        followLog(status);
-        if (known(status, leaderless)) {
-          wasRecorded |= isCurrent && status.members().contains(served.id());
-        } else if (!isUpdated(status)) {
-          ask(status);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // No code interrupts this thread.
-    } catch (RejectedExecutionException e) {
-      // The node was stopped during a request, so nobody waits for the answer.
+  private void check() {
+    boolean isCurrent = served.node().hasCaughtUp();
+    NodeStatus status = served.node().status();
+    if (status.removed().contains(served.id())) {
+      expelled.accept(MembershipChange.refusalOfRemoved(served.id()));
+      return;
+    }
+    leaderless = status.leader() == null ? leaderless + 1 : 0;
+    if (leaderless >= LEADERLESS_PAUSES && status.members().contains(served.id())) {
+      host.look();
+    }
+    followLog(status);
+    if (known(status)) {
+      wasRecorded |= isCurrent && status.members().contains(served.id());
+    } else if (!isUpdated(status)) {
+      ask(status);
     }
   }
 
+  /// Whether an operator has entered another address while this node runs. With `raftctl etcd`,
+  /// that address stays in the log, as after `etcdctl member update`.
   private boolean isUpdated(NodeStatus status) {
     String recorded = status.members().addresses().get(served.id());
-    return keepsUpdates
+    return settings.etcd().isOfEtcdCommand()
         && wasRecorded
         && recorded != null
         && !recorded.equals(knownMembers.own().toString());
@@ -128,7 +117,7 @@ public final class Registration implements AutoCloseable {
   /// Whether no request is needed, usually because the log has this node with its address. If the
   /// disk has lost an entry, or the snapshot before it, the log may be out of date, so a request is
   /// needed.
-  private boolean known(NodeStatus status, int leaderless) {
+  private boolean known(NodeStatus status) {
     if (status.damage().any()) {
       return false;
     }
@@ -137,7 +126,7 @@ public final class Registration implements AutoCloseable {
     if (!members.contains(served.id())) {
       // This node must run until its removal is committed. A request to join would be refused, and
       // the refusal would end the node.
-      return seeds.isEmpty() || members.removed().contains(served.id());
+      return settings.join().isEmpty() || members.removed().contains(served.id());
     }
     if (recorded != null && host.listensAt(recorded)) {
       return leaderless < LEADERLESS_PAUSES;
@@ -153,7 +142,7 @@ public final class Registration implements AutoCloseable {
   private void ask(NodeStatus status) {
     Configuration members = status.members();
     Address own = knownMembers.own();
-    Set<Address> askable = new LinkedHashSet<>(seeds);
+    Set<Address> askable = new LinkedHashSet<>(settings.join());
     for (NodeId member : members.members()) {
       Address address = served.addressOf(member);
       if (address != null && !member.equals(served.id())) {
@@ -210,10 +199,5 @@ public final class Registration implements AutoCloseable {
           "this node cannot join or report its address through %s, and tries again: %s; %s"
               .formatted(asked, problem.message(), problem.hint()));
     }
-  }
-
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

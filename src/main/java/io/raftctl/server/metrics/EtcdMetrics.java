@@ -2,6 +2,7 @@ package io.raftctl.server.metrics;
 
 import io.raftctl.node.NodeCounters;
 import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.NodeId;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.etcd.EtcdIds;
@@ -31,22 +32,18 @@ record EtcdMetrics(
     return served.node().status();
   }
 
-  private NodeCounters counters() {
-    return served.node().counters();
-  }
-
   private void registerServer(MetricTable table) {
+    NodeCounters counters = served.node().counters();
     table.gauge(
         "etcd_server_has_leader",
         "1 if the node knows a leader",
         () -> status().leader() == null ? 0 : 1);
     table.gauge("etcd_server_is_leader", "1 if the node leads", () -> status().leads() ? 1 : 0);
-    table.counter(
-        "etcd_server_leader_changes_seen", "New leaders", () -> counters().leaderChanges.sum());
+    table.counter("etcd_server_leader_changes_seen", "New leaders", counters.leaderChanges::sum);
     table.counter(
         "etcd_server_proposals_failed",
         "Commands that were refused for the moment, or got no answer",
-        () -> counters().failedProposals.sum());
+        counters.failedProposals::sum);
     table.gauge(
         "etcd_server_proposals_pending",
         "Entries that are not applied",
@@ -69,16 +66,11 @@ record EtcdMetrics(
       table.gauge(
           "etcd_mvcc_db_total_size_" + name, "The size of keys and history", store::shownBytes);
     }
-    table.histogram(
-        "etcd_disk_wal_fsync_duration_seconds",
-        "Syncs of the log",
-        "",
-        all -> all.call(counters().syncs));
+    table.histogram("etcd_disk_wal_fsync_duration_seconds", "Syncs of the log", counters.syncs);
     table.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Turns of the loop, which write the log and change the store",
-        "",
-        all -> all.call(counters().turns));
+        counters.turns);
   }
 
   private void registerNetwork(MetricTable table) {
@@ -111,11 +103,11 @@ record EtcdMetrics(
   }
 
   private void eachPeer(BiConsumer<OfPeer, String> action) {
-    served.members().keySet().stream()
-        .filter(peer -> !peer.equals(served.id()))
-        .forEach(
-            peer ->
-                action.accept(served.traffic().of(peer), Long.toHexString(EtcdIds.ofMember(peer))));
+    for (NodeId peer : served.members().keySet()) {
+      if (!peer.equals(served.id())) {
+        action.accept(served.traffic().of(peer), Long.toHexString(EtcdIds.ofMember(peer)));
+      }
+    }
   }
 
   private void registerCalls(MetricTable table) {

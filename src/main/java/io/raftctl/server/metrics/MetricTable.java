@@ -51,6 +51,10 @@ final class MetricTable {
     counter(name, help, "", sample -> sample.call(value.getAsDouble()));
   }
 
+  void histogram(String name, String help, Latencies times) {
+    histogram(name, help, "", sample -> sample.call(times));
+  }
+
   void counter(
       String name, String help, String labels, Consumer<CounterWithCallback.Callback> samples) {
     CounterWithCallback.builder()

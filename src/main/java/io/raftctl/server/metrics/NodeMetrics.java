@@ -17,12 +17,11 @@ import io.raftctl.service.store.StoreService;
 import io.raftctl.transport.MessageCounts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.OptionalDouble;
 import java.util.function.BiConsumer;
+import java.util.function.DoubleConsumer;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,9 +41,7 @@ public final class NodeMetrics {
   private final ServedNode served;
   private final NodeServices services;
   private final EtcdSettings settings;
-  private final MessageCounts traffic;
   private final NodeCertificates certificates;
-  private final Budget budget;
   private final Connections connections;
   private @Nullable MetricTable registered;
 
@@ -53,14 +50,13 @@ public final class NodeMetrics {
       NodeServices services,
       EtcdSettings settings,
       NodeCertificates certificates,
-      Budget budget,
       Connections connections) {
     this.served = served;
     this.services = services;
     this.settings = settings;
-    this.traffic = served.traffic();
+
     this.certificates = certificates;
-    this.budget = budget;
+
     this.connections = connections;
   }
 
@@ -73,11 +69,11 @@ public final class NodeMetrics {
       registerBudget(table);
       registerCertificates(table);
       registerProcess(table);
-      StoreService store = services.store();
+      StoreService store = services.store;
       if (store != null) {
         registerStore(table, store);
         if (settings.isOfEtcdCommand()) {
-          new EtcdMetrics(served, store, settings, services.reports(), connections).register(table);
+          new EtcdMetrics(served, store, settings, services.reports, connections).register(table);
         }
       }
       registered = table;
@@ -86,6 +82,7 @@ public final class NodeMetrics {
   }
 
   private void registerNode(MetricTable table) {
+    NodeCounters counters = served.node().counters();
     table.gauge(
         "raftctl_role",
         "1 for the role of the node, 0 for the others",
@@ -100,18 +97,14 @@ public final class NodeMetrics {
         "raftctl_has_leader",
         "1 if the node knows a leader",
         () -> status().leader() == null ? 0 : 1);
-    table.counter("raftctl_leader_changes", "New leaders", () -> counters().leaderChanges.sum());
+    table.counter("raftctl_leader_changes", "New leaders", counters.leaderChanges::sum);
     table.gauge(
         "raftctl_follower_lag_entries",
         "Entries that a follower lacks; only the leader has it",
         "peer",
         sample ->
-            counters().lags.forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
-    table.histogram(
-        "raftctl_log_sync_duration_seconds",
-        "Syncs of the log",
-        "",
-        sample -> sample.call(counters().syncs));
+            counters.lags.forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
+    table.histogram("raftctl_log_sync_duration_seconds", "Syncs of the log", counters.syncs);
     table.gauge("raftctl_term", "The current term", () -> status().term());
     table.gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
     table.gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
@@ -138,29 +131,27 @@ public final class NodeMetrics {
         "raftctl_blocked",
         "1 if all links of the node are blocked",
         () -> served.faults().blocked() ? 1 : 0);
-    table.counter("raftctl_elections", "Elections started here", () -> counters().elections.sum());
+    table.counter("raftctl_elections", "Elections started here", counters.elections::sum);
     table.counter(
         "raftctl_proposals",
         "Commands from clients and from the node itself, such as those that end leases",
-        () -> counters().proposals.sum());
-    table.counter("raftctl_reads", "Reads of any consistency", () -> counters().reads.sum());
+        counters.proposals::sum);
+    table.counter("raftctl_reads", "Reads of any consistency", counters.reads::sum);
     table.counter(
         "raftctl_inbox_full",
         "Messages and requests refused because the queue was full",
-        () -> counters().inboxFull.sum());
-    table.counter("raftctl_log_syncs", "Syncs of the log", () -> counters().syncs.count());
+        counters.inboxFull::sum);
+    table.counter("raftctl_log_syncs", "Syncs of the log", counters.syncs::count);
     table.counter(
-        "raftctl_log_sync_seconds",
-        "Time spent in syncs of the log",
-        () -> counters().syncs.sumSeconds());
+        "raftctl_log_sync_seconds", "Time spent in syncs of the log", counters.syncs::sumSeconds);
     table.gauge(
         "raftctl_log_sync_seconds_max",
         "The longest sync of the log since the start",
-        () -> counters().syncNanosMax.get() / 1e9);
+        () -> counters.syncNanosMax.get() / 1e9);
   }
 
   private void registerRequests(MetricTable table) {
-    RequestReports requests = services.reports();
+    RequestReports requests = services.reports;
     table.histogram(
         "raftctl_request_duration_seconds",
         "The time of requests that are no streams",
@@ -218,11 +209,8 @@ public final class NodeMetrics {
     return served.node().status();
   }
 
-  private NodeCounters counters() {
-    return served.node().counters();
-  }
-
   private void registerTraffic(MetricTable table) {
+    MessageCounts traffic = served.traffic();
     table.counter("raftctl_messages_sent", "Messages sent", traffic.sent::sum);
     table.counter("raftctl_messages_received", "Messages received", traffic.received::sum);
     table.counter(
@@ -248,6 +236,7 @@ public final class NodeMetrics {
   }
 
   private void registerBudget(MetricTable table) {
+    Budget budget = connections.budget();
     shareGauge(table, "raftctl_budget_limit_bytes", "The size of a share", budget::limit);
     shareGauge(table, "raftctl_budget_used_bytes", "The part of a share in use", budget::used);
     shareGauge(table, "raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
@@ -301,14 +290,14 @@ public final class NodeMetrics {
         "process_resident_memory_bytes",
         "Memory that the process takes",
         "",
-        sample -> residentBytes().ifPresent(sample::call));
+        sample -> sampleResidentBytes(sample::call));
     table.gauge(
         "jvm_memory_used_bytes",
         "Memory that the JVM uses",
         "area",
         sample -> {
-          sample.call(used(memory.getHeapMemoryUsage()), "heap");
-          sample.call(used(memory.getNonHeapMemoryUsage()), "nonheap");
+          sample.call((double) memory.getHeapMemoryUsage().getUsed(), "heap");
+          sample.call((double) memory.getNonHeapMemoryUsage().getUsed(), "nonheap");
         });
     table.gauge(
         "jvm_threads_current",
@@ -323,19 +312,14 @@ public final class NodeMetrics {
                 .forEach(gc -> sample.call(gc.getCollectionTime() / 1e3, gc.getName())));
   }
 
-  /// The memory that this process takes; nothing on other systems than Linux.
-  private static OptionalDouble residentBytes() {
+  private static void sampleResidentBytes(DoubleConsumer sample) {
     try {
       Matcher resident = RESIDENT.matcher(Files.readString(PROCESS));
-      return resident.find()
-          ? OptionalDouble.of(Double.parseDouble(resident.group(1)) * 1024)
-          : OptionalDouble.empty();
+      if (resident.find()) {
+        sample.accept(Double.parseDouble(resident.group(1)) * 1024);
+      }
     } catch (IOException e) {
-      return OptionalDouble.empty();
+      // Other systems than Linux have no such file, and get no sample.
     }
-  }
-
-  private static double used(MemoryUsage usage) {
-    return usage.getUsed();
   }
 }

@@ -1,5 +1,6 @@
 package io.raftctl.server.routes;
 
+import static io.raftctl.server.http.RouteResponse.ok;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /// The routes for operators on the client port (docs/use/http.md).
 public record AdminRoutes(
@@ -40,15 +40,11 @@ public record AdminRoutes(
 
   private static final Duration TOKEN_LIFETIME_MAX = Duration.ofDays(3650);
 
-  public static RouteResponse ok(JsonObject json) {
-    return RouteResponse.json(200, JsonWriter.string(json));
-  }
-
   public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
     JsonRequest json = request.json("target", "timeoutMillis");
     return admin
         .transfer(json.node("target"), json.timeout())
-        .thenApply(target -> ok(new JsonObject(Map.of("target", target))));
+        .thenApply(target -> ok(Map.of("target", target)));
   }
 
   public RouteResponse changeMembers(RouteRequest request, Caller caller)
@@ -99,22 +95,13 @@ public record AdminRoutes(
     Duration wait = Duration.ofMillis(waitMillis == null ? 0 : waitMillis);
     // A client that waits for its first entry holds no memory meanwhile.
     if (from > served.node().status().commitIndex()) {
-      RouteResponse newest = shortLog(caller, from, wait);
-      if (newest != null) {
-        return newest;
+      byte[] newest = logLines(caller, from, wait);
+      if (newest.length <= Budget.SMALL_BYTES) {
+        return new RouteResponse(200, "application/x-ndjson", newest);
       }
     }
     Blocking.await(caller.memory().awaitRead(LOG_BYTES));
     return new RouteResponse(200, "application/x-ndjson", logLines(caller, from, wait));
-  }
-
-  /// Null if the answer is long.
-  private @Nullable RouteResponse shortLog(Caller caller, long from, Duration wait)
-      throws InterruptedException {
-    byte[] lines = logLines(caller, from, wait);
-    return lines.length > Budget.SMALL_BYTES
-        ? null
-        : new RouteResponse(200, "application/x-ndjson", lines);
   }
 
   private byte[] logLines(Caller caller, long from, Duration wait) throws InterruptedException {
@@ -162,6 +149,6 @@ public record AdminRoutes(
       throw RequestException.invalid("'delayMillis' is missing");
     }
     served.faults().delay(by, json.millis("forMillis", 1, FaultLimits.TIME_MAX));
-    return ok(new JsonObject(Map.of("delayMillis", by.toMillis())));
+    return ok(Map.of("delayMillis", by.toMillis()));
   }
 }

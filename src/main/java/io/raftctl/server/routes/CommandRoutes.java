@@ -1,7 +1,6 @@
 package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
-import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
@@ -138,7 +137,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
       case RequestState.Forgotten() -> fields.put("state", "forgotten");
     }
     fields.put("asOf", known.asOf().index());
-    return RouteResponse.json(200, JsonWriter.string(fields));
+    return RouteResponse.ok(fields);
   }
 
   private static JsonObject place(long index, long term) {

@@ -1,7 +1,5 @@
 package io.raftctl.server.routes;
 
-import com.grack.nanojson.JsonObject;
-import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.ResponseBody;
@@ -109,7 +107,7 @@ public record KeyRoutes(StoreService store) {
     Result done = writeIf(conditions(key, request), put, caller);
     return done == null
         ? unchanged()
-        : json(Map.of("revision", done.revision())).with("ETag", tag(done.revision()));
+        : RouteResponse.ok(Map.of("revision", done.revision())).with("ETag", tag(done.revision()));
   }
 
   public RouteResponse delete(RouteRequest request, Caller caller) throws InterruptedException {
@@ -130,7 +128,7 @@ public record KeyRoutes(StoreService store) {
     if (deleted == 0 && !isPrefix) {
       throw absent("");
     }
-    return json(Map.of("revision", revision, "deleted", deleted));
+    return RouteResponse.ok(Map.of("revision", revision, "deleted", deleted));
   }
 
   /// The result of a change; null if one of the conditions does not hold.
@@ -211,9 +209,5 @@ public record KeyRoutes(StoreService store) {
 
   private static String header(RouteRequest request, String name) {
     return request.headers().getOrDefault(name, "").strip();
-  }
-
-  private static RouteResponse json(Map<String, ?> fields) {
-    return RouteResponse.json(200, JsonWriter.string(new JsonObject(fields)));
   }
 }

@@ -1,9 +1,10 @@
 package io.raftctl.server.routes;
 
-import com.grack.nanojson.JsonWriter;
+import com.grack.nanojson.JsonObject;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
+import io.raftctl.service.admin.FaultControl;
 import io.raftctl.service.fault.DiskFaults;
 import io.raftctl.service.fault.ShiftedClock;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes `/disk` and `/clock` of the operators' port (docs/use/http.md). They inject faults
 /// into this node's disk and clock, and answer with the faults that are then in force.
-public final class MachineRoutes {
+public record MachineRoutes(FaultControl faults) {
   private static final List<String> DISK = List.of("failSyncAt", "slowSyncMillis", "full", "heal");
   private static final List<String> CLOCK = List.of("jumpMillis", "rate", "heal");
   private static final long SYNCS_MAX = 1_000_000_000;
@@ -22,10 +23,9 @@ public final class MachineRoutes {
   private static final double RATE_MIN = 0.1;
   private static final double RATE_MAX = 10;
 
-  private MachineRoutes() {}
-
   /// All parameters are read before the first change, so that a wrong parameter changes nothing.
-  public static RouteResponse disk(RouteRequest request, DiskFaults disk) {
+  public RouteResponse disk(RouteRequest request) {
+    DiskFaults disk = faults.machine().disk();
     request.requireParameters(DISK);
     Long failSyncAt = request.number("failSyncAt", 0, SYNCS_MAX);
     Long slowSyncMillis = request.number("slowSyncMillis", 0, SLOW_MAX.toMillis());
@@ -44,21 +44,19 @@ public final class MachineRoutes {
       disk.full(full);
     }
     DiskFaults.State state = disk.state();
-    return RouteResponse.json(
-        200,
-        JsonWriter.string()
-            .object()
+    return RouteResponse.ok(
+        JsonObject.builder()
             .value("failSyncAt", state.failSyncAt())
             .value("slowSyncMillis", state.slowSyncMillis())
             .value("full", state.full())
             .value("syncsFailed", state.syncsFailed())
             .value("syncsSlowed", state.syncsSlowed())
             .value("writesRefused", state.writesRefused())
-            .end()
             .done());
   }
 
-  public static RouteResponse clock(RouteRequest request, ShiftedClock clock) {
+  public RouteResponse clock(RouteRequest request) {
+    ShiftedClock clock = faults.machine().clock();
     request.requireParameters(CLOCK);
     Long jumpMillis = request.number("jumpMillis", 0, JUMP_MAX.toMillis());
     Double rate = rate(request.query());
@@ -73,14 +71,11 @@ public final class MachineRoutes {
       clock.jump(Duration.ofMillis(jumpMillis));
     }
     ShiftedClock.State state = clock.state();
-    return RouteResponse.json(
-        200,
-        JsonWriter.string()
-            .object()
+    return RouteResponse.ok(
+        JsonObject.builder()
             .value("rate", state.rate())
             .value("aheadMillis", state.aheadMillis())
             .value("readWrong", state.readWrong())
-            .end()
             .done());
   }
 

@@ -3,6 +3,6 @@ package io.raftctl.service.fault;
 /// The requested faults of a node's disk and clock.
 public record MachineFaults(DiskFaults disk, ShiftedClock clock) {
   public MachineFaults() {
-    this(new DiskFaults(), new ShiftedClock());
+    this(new DiskFaults(), new ShiftedClock(System::nanoTime));
   }
 }

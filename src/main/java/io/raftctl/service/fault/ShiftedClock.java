@@ -18,11 +18,7 @@ public final class ShiftedClock implements NodeClock {
   /// stands still.
   private final AtomicLong highest = new AtomicLong(Long.MIN_VALUE);
 
-  public ShiftedClock() {
-    this(System::nanoTime);
-  }
-
-  ShiftedClock(LongSupplier systemClock) {
+  public ShiftedClock(LongSupplier systemClock) {
     this.systemClock = systemClock;
   }
 

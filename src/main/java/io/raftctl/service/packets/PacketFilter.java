@@ -3,6 +3,7 @@ package io.raftctl.service.packets;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
+import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -102,8 +101,9 @@ public final class PacketFilter {
   /// One block, from its first rule to its removal.
   private final class Block {
     private final Firewall firewall;
-    private final HostAddresses names;
-    private final CountDownLatch over = new CountDownLatch(1);
+
+    /// Ends the thread that follows changes of the peers.
+    private final Runnable stopFollowing;
 
     /// The addresses whose packets are certainly dropped. Guarded by the filter.
     private List<InetAddress> dropped;
@@ -114,19 +114,9 @@ public final class PacketFilter {
 
     Block(Firewall firewall, HostAddresses names, List<InetAddress> dropped) {
       this.firewall = firewall;
-      this.names = names;
       this.dropped = dropped;
-    }
-
-    /// Follows changes of the peers until the block ends.
-    void follow() {
-      try {
-        while (!over.await(FOLLOW_MILLIS, TimeUnit.MILLISECONDS)) {
-          keepUp(this, resolvePeers(names));
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt(); // No code interrupts this thread.
-      }
+      this.stopFollowing =
+          Blocking.repeat("packets", FOLLOW_MILLIS, () -> keepUp(this, resolvePeers(names)));
     }
   }
 
@@ -141,7 +131,6 @@ public final class PacketFilter {
     Block block = new Block(begin(targets.addresses()), names, targets.addresses());
     standing = block;
     logChanges(targets, block);
-    Thread.ofPlatform().daemon().name("packets").start(block::follow);
   }
 
   private FilteredHosts resolvePeers(HostAddresses names) {
@@ -247,7 +236,7 @@ public final class PacketFilter {
   }
 
   private void end(Block block) {
-    block.over.countDown();
+    block.stopFollowing.run();
     standing = null;
     unfiltered = new TreeMap<>();
   }

@@ -6,20 +6,10 @@ import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Compacts the history while this node leads, as a [CompactionSchedule] says.
-final class AutoCompaction {
+///
+/// @param schedule guarded by this object
+record AutoCompaction(NodeStore store, CompactionSchedule schedule, Background background) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private final NodeStore store;
-  private final Background background;
-
-  /// Guarded by this object.
-  private final CompactionSchedule schedule;
-
-  private AutoCompaction(NodeStore store, CompactionSchedule schedule, Background background) {
-    this.store = store;
-    this.schedule = schedule;
-    this.background = background;
-  }
 
   /// Begins to compact as `retention` says. [Retention.Unlimited] needs no compaction.
   static void start(NodeStore store, Retention retention, Background background) {

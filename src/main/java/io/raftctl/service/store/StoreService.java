@@ -1,10 +1,8 @@
 package io.raftctl.service.store;
 
 import io.raftctl.api.Refusal;
-import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
-import io.raftctl.node.NodeRequest;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -16,7 +14,6 @@ import io.raftctl.service.store.watch.WatchService;
 import io.raftctl.service.store.watch.WatchStarts;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
@@ -36,7 +33,7 @@ import java.util.function.Consumer;
 /// has confirmed that they are current (thesis §6.4). So the keys of a reply never travel between
 /// nodes. A result that is not ready at once arrives on a thread of the [Background], and a problem
 /// on any thread.
-public final class StoreService implements AutoCloseable {
+public final class StoreService {
   /// A read for the revision only. Each revision below 1 means the newest one. This one asks the
   /// leader for [ReplicatedStore#readAsOfNow], so that writes through other nodes seldom overtake a
   /// new watch. A leader of release 0.2 takes it for a usual read.
@@ -228,38 +225,20 @@ public final class StoreService implements AutoCloseable {
             failed.accept(store.withoutRevisions());
             return;
           }
-          Consumer<Reply> applied =
-              reply -> executorFor(request).execute(() -> finish(request, reply, type, result));
           commands.submit(
               caller,
               request,
               command,
               timeout,
-              outcome -> settle(caller, outcome, applied, failed));
+              outcome -> {
+                if (outcome instanceof Answer.Done(_, Reply reply)) {
+                  executorFor(request).execute(() -> finish(request, reply, type, result));
+                } else {
+                  failed.accept(outcome);
+                }
+              });
         },
         to -> link.execute(to, request).thenApply(type::cast));
-  }
-
-  /// A write with an id that finds no room may have been applied while there was room.
-  private void settle(
-      Caller caller, Answer outcome, Consumer<Reply> applied, Consumer<Answer> failed) {
-    RequestId id = caller.writeId();
-    if (outcome instanceof Answer.Done(_, Reply reply)) {
-      applied.accept(reply);
-    } else if (id != null && outcome instanceof Answer.Unavailable(_, boolean isFull) && isFull) {
-      node.request(
-          new NodeRequest.StateOf(id, 0),
-          caller.timeout(),
-          earlier -> {
-            if (earlier instanceof Answer.Known(_, RequestState.Applied(_, Reply first))) {
-              applied.accept(first);
-            } else {
-              failed.accept(earlier instanceof Answer.Known ? outcome : earlier);
-            }
-          });
-    } else {
-      failed.accept(outcome);
-    }
   }
 
   /// @param reply that of an earlier request if it had the same id. It may then have any type
@@ -288,11 +267,5 @@ public final class StoreService implements AutoCloseable {
       case Request.DeleteRange _, Request.Txn _ -> atLength;
       default -> briefly;
     };
-  }
-
-  /// Ends the checks for expired leases.
-  @Override
-  public void close() {
-    leases.close();
   }
 }

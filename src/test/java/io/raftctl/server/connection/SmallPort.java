@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -93,7 +94,11 @@ final class SmallPort implements AutoCloseable {
             .directExecutor()
             .protocolNegotiator(
                 new PortSniffer(
-                    new Pages(), PortTls.none(_ -> {}), connections, GrpcMethods.of(services)))
+                    new Pages(),
+                    PortTls.none(_ -> {}),
+                    connections,
+                    GrpcMethods.of(services),
+                    Duration.ofSeconds(10)))
             .addServices(services.stream().map(GuardedService::of).toList())
             .build()
             .start();

@@ -29,7 +29,6 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.Tokens;
-import io.raftctl.server.etcd.json.JsonGateway;
 import io.raftctl.server.http.RequestOrigin;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
@@ -161,7 +160,7 @@ class OneNodeTest {
   /// An injected fault may change the node's clock.
   @Test
   void timeOfALeaseIsCountedByTheClockOfTheNode() {
-    ShiftedClock clock = new ShiftedClock();
+    ShiftedClock clock = new ShiftedClock(System::nanoTime);
     clock.jump(Duration.ofHours(1));
     one.node.clock = clock;
     Reply granted = one.store.apply(1, RequestFormat.encode(new Request.LeaseGrant(7, 60)));
@@ -271,11 +270,8 @@ class OneNodeTest {
   }
 
   private RouteResponse answer(RouteRequest request) throws Exception {
-    return new JsonGateway(
-            one.services.etcdMethods(),
-            TestAccess.of(one.node, false),
-            one.services.requirement(),
-            one.services.reports())
+    return one.services
+        .gateway(TestAccess.of(one.node, false))
         .answer(request, Caller.NODE)
         .get(30, TimeUnit.SECONDS);
   }
@@ -303,7 +299,7 @@ class OneNodeTest {
   }
 
   private int health(Map<String, String> query) throws Exception {
-    return new HealthProbe(one.served, one.services.store(), one.services.admin())
+    return new HealthProbe(one.served, one.services.store, one.services.admin)
         .health(
             request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
         .get(30, TimeUnit.SECONDS)
@@ -400,10 +396,10 @@ class OneNodeTest {
     Caller stranger = new Caller(Entrance.RAFTCTL, Permissions.ALL);
     one.node.caughtUpOnce = false;
 
-    assertThatThrownBy(() -> one.services.admin().log(stranger, 1, Duration.ZERO))
+    assertThatThrownBy(() -> one.services.admin.log(stranger, 1, Duration.ZERO))
         .hasMessageContaining("has not caught up");
-    assertThat(one.services.admin().log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
+    assertThat(one.services.admin.log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
     one.node.caughtUpOnce = true;
-    assertThat(one.services.admin().log(stranger, 1, Duration.ZERO)).hasSize(1);
+    assertThat(one.services.admin.log(stranger, 1, Duration.ZERO)).hasSize(1);
   }
 }

@@ -101,7 +101,7 @@ class TlsConnectionsTest {
                 ROUTES,
                 8,
                 io,
-                PortTls.of(node, TlsVersion.TLS_1_2, false, log::add))) {
+                PortTls.of(node, true, TlsVersion.TLS_1_2, false, log::add))) {
       port.start();
       try (Socket revoked = connect(eve, port.port());
           Socket kept = connect(ann, port.port())) {

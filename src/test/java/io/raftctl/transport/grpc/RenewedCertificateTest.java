@@ -144,7 +144,7 @@ class RenewedCertificateTest {
 
   private Server startPeer() throws IOException {
     PortTls tls =
-        PortTls.of(identity("first/2", "trusted.crt"), TlsVersion.TLS_1_2, false, log::add);
+        PortTls.of(identity("first/2", "trusted.crt"), true, TlsVersion.TLS_1_2, false, log::add);
     return NettyServerBuilder.forPort(0)
         .bossEventLoopGroup(peerIo.group())
         .workerEventLoopGroup(peerIo.group())
@@ -154,7 +154,8 @@ class RenewedCertificateTest {
                 new NoRoutes(),
                 tls,
                 new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
-                GrpcMethods.of(List.of())))
+                GrpcMethods.of(List.of()),
+                Duration.ofSeconds(10)))
         .addService(new Peer())
         .build()
         .start();

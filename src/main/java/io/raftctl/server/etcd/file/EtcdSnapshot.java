@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftctl.proto.etcd.StoredLease;
+import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
@@ -26,7 +27,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -96,17 +96,9 @@ public final class EtcdSnapshot {
   ///
   /// @return the hash, which must follow it
   public byte[] writeDatabase(OutputStream target) throws IOException {
-    MessageDigest hash = sha256();
+    MessageDigest hash = Tokens.sha256();
     database.writeTo(new DigestOutputStream(target, hash));
     return hash.digest();
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java has SHA-256", e);
-    }
   }
 
   private void addKeys(BoltWriter.Tree tree) throws IOException {
@@ -201,7 +193,7 @@ public final class EtcdSnapshot {
           length + HASH_BYTES,
           "it lacks its checksum: it is cut off, or was not made by 'etcdctl snapshot save'");
     }
-    MessageDigest hash = sha256();
+    MessageDigest hash = Tokens.sha256();
     try (InputStream input = Files.newInputStream(file)) {
       byte[] piece = new byte[64 << 10];
       for (long left = length; left > 0; left -= piece.length) {

@@ -7,6 +7,7 @@ import io.raftctl.api.Json;
 import io.raftctl.proto.etcd.StoredEntry;
 import io.raftctl.proto.etcd.StoredRecord;
 import io.raftctl.proto.etcd.StoredState;
+import io.raftctl.security.Tokens;
 import io.raftctl.statemachine.access.AccessFormat;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -103,7 +104,7 @@ public record RestoredDirectory(Path directory, Path logs) {
 
   /// Eight letters and digits that differ for different states.
   public static String fingerprint(EtcdSnapshot.Content content) throws IOException {
-    MessageDigest hash = EtcdSnapshot.sha256();
+    MessageDigest hash = Tokens.sha256();
     var bytes = new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
     content.keys().write(bytes);
     AccessFormat.write(content.access(0), bytes);

@@ -18,14 +18,19 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// Answers the routes below `/v3`, and those below `/v3beta`, which etcd 3.4 serves too.
-public final class JsonGateway {
+///
+/// @param methods by their full names
+public record JsonGateway(
+    Map<String, RpcMethod<?, ?>> methods,
+    AccessControl access,
+    LeaderRequirement requirement,
+    RequestReports reports) {
   private static final Map<String, String> METHODS =
       Map.ofEntries(
           Map.entry("/v3/kv/range", "etcdserverpb.KV/Range"),
@@ -77,22 +82,6 @@ public final class JsonGateway {
           Map.entry("/v3/election/leader", "v3electionpb.Election/Leader"),
           Map.entry("/v3/election/observe", "v3electionpb.Election/Observe"),
           Map.entry("/v3/election/resign", "v3electionpb.Election/Resign"));
-
-  private final Map<String, RpcMethod<?, ?>> methods = new HashMap<>();
-  private final AccessControl access;
-  private final LeaderRequirement requirement;
-  private final RequestReports reports;
-
-  public JsonGateway(
-      List<RpcMethod<?, ?>> methods,
-      AccessControl access,
-      LeaderRequirement requirement,
-      RequestReports reports) {
-    this.requirement = requirement;
-    this.reports = reports;
-    this.access = access;
-    methods.forEach(method -> this.methods.put(method.name(), method));
-  }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
   public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller anybody) {

@@ -9,29 +9,16 @@ import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Revokes leases whose time is over, and records the times of others, while this node leads.
-public final class LeaseExpiry implements AutoCloseable {
+record LeaseExpiry(NodeStore store, LeaseTimes times, Background background) {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   /// The outcome is known once the command is applied or this node no longer leads.
   private static final Duration NO_TIMEOUT = Duration.ofDays(1000);
 
-  private final NodeStore store;
-  private final LeaseTimes times;
-  private final Background background;
-  private volatile boolean closed;
-
-  public LeaseExpiry(NodeStore store, LeaseTimes times, Background background) {
-    this.store = store;
-    this.times = times;
-    this.background = background;
-  }
-
   /// Checks the leases regularly from now on.
-  public void start() {
-    if (!closed) {
-      background.after(INTERVAL, this::checkLeases);
-    }
+  void start() {
+    background.after(INTERVAL, this::checkLeases);
   }
 
   private void checkLeases() {
@@ -65,10 +52,5 @@ public final class LeaseExpiry implements AutoCloseable {
 
   private void propose(Request request, Runnable settled) {
     store.submit(RequestFormat.encode(request), NO_TIMEOUT, _ -> settled.run(), _ -> settled.run());
-  }
-
-  @Override
-  public void close() {
-    closed = true;
   }
 }

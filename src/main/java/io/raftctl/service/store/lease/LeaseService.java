@@ -62,10 +62,6 @@ public final class LeaseService {
     expiry.start();
   }
 
-  public void close() {
-    expiry.close();
-  }
-
   /// Notes that a lease was granted, or has ended.
   public void changed(long id) {
     renewal.changed(id);
