@@ -36,6 +36,7 @@ import io.raftctl.statemachine.StateMachine;
 import io.raftctl.statemachine.exec.ExecMachine;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.store.KeyValueStore;
+import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
 import io.raftctl.transport.Transport;
@@ -71,7 +72,8 @@ public final class NodeServer implements AutoCloseable {
   private final AccessCopy accessCopy;
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
-  private final CompletableFuture<String> expelled = new CompletableFuture<>();
+  private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
+  private final CompletableFuture<String> expelled = expulsion.thenApply(it -> it.problem().line());
   private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
 
   /// The actions that release resources; the last resource is released first.
@@ -207,7 +209,7 @@ public final class NodeServer implements AutoCloseable {
             traffic,
             feed::sends,
             log::warn,
-            expelled::complete);
+            expulsion::complete);
     taken.push(transport::close);
     var _ = transport.mismatch.found().thenAccept(mismatched::complete);
     knownMembers.connect(transport);
@@ -280,7 +282,7 @@ public final class NodeServer implements AutoCloseable {
             () -> incarnation,
             admin,
             log::warn,
-            expelled::complete);
+            expulsion::complete);
     taken.push(introduction.start());
   }
 
@@ -414,9 +416,12 @@ public final class NodeServer implements AutoCloseable {
     return halted;
   }
 
-  /// Completes with the reason if the cluster does not accept this node as a member. If other
-  /// settings would help, the reason ends with a hint, after a semicolon. The process should end
-  /// then.
+  /// Completes if the cluster does not accept this node as a member. The process should end then.
+  public CompletableFuture<Expulsion> expulsion() {
+    return expulsion;
+  }
+
+  /// The problem of the [#expulsion] in one line.
   public CompletableFuture<String> expelled() {
     return expelled;
   }

@@ -9,6 +9,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.statemachine.session.RequestState;
 import io.raftctl.store.request.StoreException;
+import io.raftctl.transport.RefusalKind;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -22,6 +23,7 @@ public final class RequestException extends RuntimeException {
   private static final int MESSAGE_CHARS_MAX = 1000;
 
   private final Problem problem;
+  private final RefusalKind kind;
 
   public RequestException(ErrorCode code, String message, String hint) {
     this(new Problem(code, oneLine(message), hint));
@@ -32,8 +34,13 @@ public final class RequestException extends RuntimeException {
   }
 
   public RequestException(Problem problem) {
+    this(problem, RefusalKind.OTHER);
+  }
+
+  public RequestException(Problem problem, RefusalKind kind) {
     super(problem.message(), null, false, false);
     this.problem = problem;
+    this.kind = kind;
   }
 
   /// Shortens a message and replaces control characters. A message may quote a client, and is sent
@@ -48,6 +55,11 @@ public final class RequestException extends RuntimeException {
 
   public static RequestException invalid(String message) {
     return new RequestException(ErrorCode.INVALID, message, Problem.HINT_OF_INVALID);
+  }
+
+  /// Refuses a change of the members with an id that can never be used again.
+  public static RequestException excluded(String message, String hint) {
+    return new RequestException(new Problem(ErrorCode.DENIED, message, hint), RefusalKind.EXCLUDED);
   }
 
   /// Makes a value from a client's text.
@@ -170,6 +182,11 @@ public final class RequestException extends RuntimeException {
 
   public ErrorCode code() {
     return problem.code();
+  }
+
+  /// Tells a joining node why it is refused.
+  public RefusalKind kind() {
+    return kind;
   }
 
   /// Whether the client was refused because of its identity or its permissions. An expired login

@@ -147,6 +147,7 @@ class NodeServerTest {
             .isEqualTo(
                 "other nodes cannot reach node 4 at %s; ".formatted(server.address())
                     + "start it with --peers 4=HOST:PORT, or with another --listen");
+        assertThat(server.expulsion().join().problem().hint()).startsWith("start it with");
       }
     }
   }

@@ -1,8 +1,5 @@
 package io.raftctl.server.grpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
@@ -12,7 +9,6 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,9 +18,6 @@ public final class GrpcProblems {
   private static final String ETCD = "etcd";
 
   private static final String ETCD_PREFIX = "etcdserver: ";
-
-  private static final Metadata.Key<byte[]> HINT =
-      Metadata.Key.of("raftctl-hint-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private GrpcProblems() {}
 
@@ -48,9 +41,7 @@ public final class GrpcProblems {
           code.toStatus().withDescription(ETCD_PREFIX + problem.problem().etcdText()), ETCD);
     }
     Status status = code(problem.code()).toStatus().withDescription(problem.problem().line());
-    StatusRuntimeException error = NodeRefusal.refusal(status, problem.code().text());
-    Objects.requireNonNull(error.getTrailers()).put(HINT, problem.hint().getBytes(UTF_8));
-    return error;
+    return NodeRefusal.refusal(status, problem.code().text(), problem.hint(), problem.kind());
   }
 
   /// The code as the metrics of etcd name it, such as `NotFound`.
@@ -87,13 +78,11 @@ public final class GrpcProblems {
       return new RequestException(
           usual.explainedAs(usual.code(), reason, usual.hint()).knownAs(refusal, reason));
     }
-    Metadata trailers = error.getTrailers();
-    byte[] hint = trailers == null ? null : trailers.get(HINT);
-    Problem problem =
-        Problem.received(ErrorCode.of(code), line, hint == null ? null : new String(hint, UTF_8));
+    Problem problem = NodeRefusal.problem(error, ErrorCode.of(code), line);
     Refusal refusal = Refusal.find(problem.message());
     return new RequestException(
-        refusal == null ? problem : problem.knownAs(refusal, refusal.text()));
+        refusal == null ? problem : problem.knownAs(refusal, refusal.text()),
+        NodeRefusal.kind(error));
   }
 
   private static Status.Code code(ErrorCode code) {

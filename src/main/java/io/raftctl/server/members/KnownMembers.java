@@ -10,8 +10,8 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.service.packets.PacketFilter;
 import io.raftctl.transport.MemberAddresses;
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.grpc.ClusterCheck;
-import io.raftctl.transport.grpc.ClusterMismatch;
 import io.raftctl.transport.grpc.GrpcTransport;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,17 +148,17 @@ public final class KnownMembers implements ClusterCheck {
   public @Nullable Refusal refusal(
       NodeId node, long incarnation, @Nullable Address address, @Nullable CertifiedName caller) {
     if (caller != null && !isCertified(caller, node, address)) {
-      return new Refusal(false, "its certificate is that of " + caller);
+      return new Refusal(RefusalKind.OTHER, "its certificate is that of " + caller);
     }
     reached = true;
     NodeStatus status = local.status();
     // Only a committed entry excludes a node, because an uncommitted one may be removed from the
     // log.
     if (status.committedMembers().hasOtherIncarnation(node, incarnation)) {
-      return new Refusal(true, MembershipChange.refusalAfterLostDisk(node));
+      return new Refusal(RefusalKind.EXCLUDED, MembershipChange.refusalAfterLostDisk(node));
     }
     if (status.removed().contains(node)) {
-      return new Refusal(true, MembershipChange.refusalOfRemoved(node));
+      return new Refusal(RefusalKind.EXCLUDED, MembershipChange.refusalOfRemoved(node));
     }
     Address known = members.get(node);
     if (known != null || status.members().contains(node)) {
@@ -170,16 +170,17 @@ public final class KnownMembers implements ClusterCheck {
       }
       return null;
     }
+    if (status.leads() && status.members().removed().contains(node)) {
+      return new Refusal(RefusalKind.OTHER, "node " + node + " is being removed");
+    }
     if (status.leads()) {
-      return new Refusal(
-          false,
-          status.members().removed().contains(node)
-              ? "node " + node + " is being removed"
-              : ClusterMismatch.refusalOfUnknown(node));
+      String why = "node " + node + " is not a member; add it with 'raftctl member add'";
+      return new Refusal(RefusalKind.UNKNOWN_NODE, why);
     }
     GrpcTransport connected = transport;
     if (address == null || connected == null) {
-      return new Refusal(false, "node " + node + " is not a member as far as the receiver knows");
+      return new Refusal(
+          RefusalKind.OTHER, "node " + node + " is not a member as far as the receiver knows");
     }
     connected.connectTo(node, address);
     return null;

@@ -2,6 +2,7 @@ package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
@@ -12,6 +13,8 @@ import io.raftctl.server.grpc.PeerAdmin;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.ServedNode;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -37,7 +40,7 @@ public final class Registration {
   private final MovedHost host;
   private final LongSupplier incarnation;
   private final PeerAdmin peers;
-  private final Consumer<String> expelled;
+  private final Consumer<Expulsion> expelled;
   private final RateLimitedLog limitedLog;
 
   /// Whether the current log has had the address of this node since its start.
@@ -49,8 +52,7 @@ public final class Registration {
   /// @param knownMembers the addresses of the cluster's nodes, this one included
   /// @param listening the address on which this node listens
   /// @param incarnation the incarnation of the data directory
-  /// @param expelled receives the reason if the cluster does not accept this node. If this node's
-  ///   settings are wrong, the reason ends with a hint, after a semicolon
+  /// @param expelled receives the reason if the cluster does not accept this node
   public Registration(
       NodeSettings settings,
       ServedNode served,
@@ -59,7 +61,7 @@ public final class Registration {
       LongSupplier incarnation,
       PeerAdmin peers,
       Consumer<String> log,
-      Consumer<String> expelled) {
+      Consumer<Expulsion> expelled) {
     this.settings = settings;
     this.served = served;
     this.knownMembers = knownMembers;
@@ -79,7 +81,7 @@ public final class Registration {
     boolean isCurrent = served.node().hasCaughtUp();
     NodeStatus status = served.node().status();
     if (status.removed().contains(served.id())) {
-      expelled.accept(MembershipChange.refusalOfRemoved(served.id()));
+      expel(RequestException.excluded(MembershipChange.refusalOfRemoved(served.id()), ""));
       return;
     }
     leaderless = status.leader() == null ? leaderless + 1 : 0;
@@ -168,10 +170,7 @@ public final class Registration {
             } else if (mayBeMember(status) || mayBeMember(served.node().status())) {
               complain(status, address, problem);
             } else {
-              expelled.accept(
-                  problem.code() == ErrorCode.INVALID
-                      ? problem.problem().line()
-                      : problem.message());
+              expel(problem);
               return;
             }
           }
@@ -179,6 +178,13 @@ public final class Registration {
         }
       }
     }
+  }
+
+  /// Only the hint of an invalid request is about the settings of this node.
+  private void expel(RequestException refusal) {
+    String hint = refusal.code() == ErrorCode.INVALID ? refusal.hint() : "";
+    RefusalKind kind = refusal.kind().orOfEarlierRelease(refusal.message(), served.id());
+    expelled.accept(new Expulsion(new Problem(ErrorCode.DENIED, refusal.message(), hint), kind));
   }
 
   /// Whether this node may be a member. If its disk has lost entries, one of them may have added

@@ -134,10 +134,8 @@ public record MemberRequest(
 
   private static void requireUnused(NodeId node, Configuration before) {
     if (before.removed().contains(node)) {
-      throw new RequestException(
-          ErrorCode.DENIED,
-          MembershipChange.refusalOfRemoved(node),
-          "use a new id and an empty data directory");
+      throw RequestException.excluded(
+          MembershipChange.refusalOfRemoved(node), "use a new id and an empty data directory");
     }
   }
 

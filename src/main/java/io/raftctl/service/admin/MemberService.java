@@ -93,10 +93,8 @@ public record MemberService(
       // A node with a member's id and another data directory cannot change the member's address,
       // because the member itself may still run.
       if (incarnation != 0 && now.committedMembers().hasOtherIncarnation(node, incarnation)) {
-        throw new RequestException(
-            ErrorCode.DENIED,
-            MembershipChange.refusalAfterLostDisk(node),
-            "remove it, and add it with a new id");
+        throw RequestException.excluded(
+            MembershipChange.refusalAfterLostDisk(node), "remove it, and add it with a new id");
       }
       if (change.vote()
           && (incarnation == 0 || !now.members().hasOtherIncarnation(node, incarnation))) {

@@ -3,6 +3,7 @@ package io.raftctl.transport.grpc;
 import io.raftctl.api.Address;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.transport.RefusalKind;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which nodes may send messages to this one. Called for each batch, on any thread; must
@@ -17,7 +18,6 @@ public interface ClusterCheck {
   @Nullable Refusal refusal(
       NodeId node, long incarnation, @Nullable Address address, @Nullable CertifiedName caller);
 
-  /// @param forGood whether the refusal of this id is permanent
   /// @param why the reason in one line, for both sides
-  record Refusal(boolean forGood, String why) {}
+  record Refusal(RefusalKind kind, String why) {}
 }

@@ -1,6 +1,7 @@
 package io.raftctl.transport.grpc;
 
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.RefusalKind;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -8,24 +9,13 @@ import java.util.concurrent.CompletableFuture;
 /// Detects that this node's data are not those of the cluster that runs at its peers' addresses.
 ///
 /// One peer of another cluster does not show that, because the peer may have the wrong data. The
-/// refusals are recognised by their texts, which all releases send. The [IoThread] owns it.
+/// [IoThread] owns it.
 public final class ClusterMismatch {
-  static final String OTHER_CLUSTER = "its cluster is ";
 
-  private final NodeId self;
   private final CompletableFuture<Void> found = new CompletableFuture<>();
 
   /// The peers whose last answer was that they belong to another cluster.
   private final Set<NodeId> foreign = new HashSet<>();
-
-  ClusterMismatch(NodeId self) {
-    this.self = self;
-  }
-
-  /// A leader's refusal of a node that has never been a member.
-  public static String refusalOfUnknown(NodeId node) {
-    return "node " + node + " is not a member; add it with 'raftctl member add'";
-  }
 
   /// Completes if a majority of the members belongs to another cluster, or if their leader does not
   /// know this node.
@@ -38,14 +28,14 @@ public final class ClusterMismatch {
   }
 
   /// @param peers all current peers
-  void refused(NodeId peer, String reason, Set<NodeId> peers) {
-    if (reason.startsWith(OTHER_CLUSTER)) {
+  void refused(NodeId peer, RefusalKind kind, Set<NodeId> peers) {
+    if (kind == RefusalKind.OTHER_CLUSTER) {
       foreign.add(peer);
     } else {
       foreign.remove(peer);
     }
     foreign.retainAll(peers);
-    if (foreign.size() > (peers.size() + 1) / 2 || reason.equals(refusalOfUnknown(self))) {
+    if (foreign.size() > (peers.size() + 1) / 2 || kind == RefusalKind.UNKNOWN_NODE) {
       found.complete(null);
     }
   }

@@ -2,14 +2,17 @@ package io.raftctl.transport.grpc;
 
 import io.grpc.Status;
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.Transport;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -56,11 +59,11 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   final LinkFaults faults;
   final MessageCounts traffic;
   final Consumer<String> log;
-  public final ClusterMismatch mismatch;
+  public final ClusterMismatch mismatch = new ClusterMismatch();
 
   private final Consumer<List<Message>> sending;
   private final RateLimitedLog limitedLog;
-  private final Consumer<String> expelled;
+  private final Consumer<Expulsion> expelled;
 
   private final Set<NodeId> temporaryPeers = new LinkedHashSet<>(); // Guarded by this.
   private volatile SortedMap<NodeId, Lanes> peers =
@@ -103,7 +106,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
       MessageCounts traffic,
       Consumer<List<Message>> sending,
       Consumer<String> log,
-      Consumer<String> expelled) {
+      Consumer<Expulsion> expelled) {
     this.sender = sender;
     this.own = sender.address;
     this.io = io;
@@ -113,7 +116,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.log = log;
     this.limitedLog = new RateLimitedLog(log, LOGGED_REFUSALS_MAX);
     this.expelled = expelled;
-    this.mismatch = new ClusterMismatch(sender.id);
+
     io.schedule(CHECK_INTERVAL, this::check);
   }
 
@@ -298,8 +301,9 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   void refused(NodeId peer, Address address, Throwable refusal) {
     Status status = Status.fromThrowable(refusal);
     String reason = NodeRefusal.reason(status);
+    RefusalKind kind = NodeRefusal.kind(refusal).orOfEarlierRelease(reason, sender.id);
     if (status.getCode() == Status.Code.PERMISSION_DENIED && NodeRefusal.is(refusal)) {
-      expelled.accept(reason);
+      expelled.accept(new Expulsion(NodeRefusal.problem(refusal, ErrorCode.DENIED, reason), kind));
     }
     String behaviour =
         TlsRefusal.is(refusal)
@@ -307,6 +311,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
             : (NodeRefusal.is(refusal) ? "refuses this node: " : "does not answer as a node does: ")
                 + reason;
     limitedLog.log("node %s at %s %s".formatted(peer, address, behaviour));
-    mismatch.refused(peer, reason, peers.keySet());
+    mismatch.refused(peer, kind, peers.keySet());
   }
 }

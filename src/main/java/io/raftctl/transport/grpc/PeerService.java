@@ -15,6 +15,8 @@ import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.RefusalKind;
+import io.raftctl.transport.grpc.ClusterCheck.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -65,18 +67,20 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
   /// The reason why this batch is not for this node, or null. Both nodes log it after the mention
   /// of the sender, so "its" always refers to the sender.
-  private @Nullable String foreign(PeerBatch batch) {
+  private @Nullable Refusal foreign(PeerBatch batch) {
     if (!batch.getCluster().equals(cluster)) {
-      return ClusterMismatch.OTHER_CLUSTER
-          + "'%s', not '%s'".formatted(shown(batch.getCluster()), cluster);
+      String why = "its cluster is '%s', not '%s'".formatted(shown(batch.getCluster()), cluster);
+      return new Refusal(RefusalKind.OTHER_CLUSTER, why);
     }
     if (!batch.getTo().equals(self.value())) {
-      return "its messages are for node '%s', but the receiver is node '%s'"
-          .formatted(shown(batch.getTo()), self);
+      String why = "its messages are for node '%s', but the receiver is node '%s'";
+      return new Refusal(RefusalKind.OTHER, why.formatted(shown(batch.getTo()), self));
     }
-    return NodeId.isLegal(batch.getFrom()) && !batch.getFrom().equals(self.value())
-        ? null
-        : "its id '%s' is invalid, or that of the receiver".formatted(shown(batch.getFrom()));
+    if (!NodeId.isLegal(batch.getFrom()) || batch.getFrom().equals(self.value())) {
+      String why = "its id '%s' is invalid, or that of the receiver";
+      return new Refusal(RefusalKind.OTHER, why.formatted(shown(batch.getFrom())));
+    }
+    return null;
   }
 
   private List<Message> decode(PeerBatch batch) {
@@ -117,7 +121,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       if (ended) {
         return;
       }
-      String foreign = foreign(batch);
+      Refusal foreign = foreign(batch);
       if (foreign != null) {
         refuse(Status.FAILED_PRECONDITION, batch, foreign);
         return;
@@ -132,13 +136,16 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
           formats = batch.getFormats();
         }
       } catch (IllegalArgumentException malformed) {
-        refuse(Status.INVALID_ARGUMENT, batch, "it sent an invalid address");
+        refuseInvalid(batch, "it sent an invalid address");
         return;
       }
-      ClusterCheck.Refusal refusal = admission.refusal(from, incarnation, address, caller);
+      Refusal refusal = admission.refusal(from, incarnation, address, caller);
       if (refusal != null) {
-        Status status = refusal.forGood() ? Status.PERMISSION_DENIED : Status.FAILED_PRECONDITION;
-        refuse(status, batch, refusal.why());
+        Status status =
+            refusal.kind() == RefusalKind.EXCLUDED
+                ? Status.PERMISSION_DENIED
+                : Status.FAILED_PRECONDITION;
+        refuse(status, batch, refusal);
         return;
       }
       traffic.of(from).receivedBytes().add(batch.getSerializedSize());
@@ -147,7 +154,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         messages = decode(batch);
       } catch (IllegalArgumentException malformed) {
         String reason = shown(String.valueOf(malformed.getMessage()), REASON_CHARS_MAX);
-        refuse(Status.INVALID_ARGUMENT, batch, "it sent an invalid message: " + reason);
+        refuseInvalid(batch, "it sent an invalid message: " + reason);
         return;
       }
       long sender = incarnation;
@@ -165,11 +172,16 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       }
     }
 
-    private void refuse(Status status, PeerBatch batch, String why) {
+    private void refuseInvalid(PeerBatch batch, String why) {
+      refuse(Status.INVALID_ARGUMENT, batch, new Refusal(RefusalKind.OTHER, why));
+    }
+
+    private void refuse(Status status, PeerBatch batch, Refusal refusal) {
       ended = true;
       traffic.refused.increment();
-      limitedLog.log("refused node '" + shown(batch.getFrom()) + "': " + why);
-      answers.onError(NodeRefusal.refusal(status.withDescription(why), "refused"));
+      limitedLog.log("refused node '" + shown(batch.getFrom()) + "': " + refusal.why());
+      Status explained = status.withDescription(refusal.why());
+      answers.onError(NodeRefusal.refusal(explained, "refused", "", refusal.kind()));
     }
 
     @Override

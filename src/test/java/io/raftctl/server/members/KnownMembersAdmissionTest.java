@@ -14,6 +14,7 @@ import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.RefusalKind;
 import io.raftctl.transport.grpc.ClusterCheck;
 import io.raftctl.transport.grpc.GrpcTransport;
 import io.raftctl.transport.grpc.IoThread;
@@ -125,8 +126,10 @@ class KnownMembersAdmissionTest {
             .from(node.committedMembers);
 
     assertThat(knownMembers.refusal(TWO, 7, address(), null))
-        .isEqualTo(new ClusterCheck.Refusal(false, "node 2 is being removed"));
+        .isEqualTo(new ClusterCheck.Refusal(RefusalKind.OTHER, "node 2 is being removed"));
     assertThat(knownMembers.refusal(ONE, 7, address(), null).why()).contains("member add");
+    assertThat(knownMembers.refusal(ONE, 7, address(), null).kind())
+        .isEqualTo(RefusalKind.UNKNOWN_NODE);
   }
 
   /// A node with an empty directory and the id of a member must not receive the messages to that

@@ -10,6 +10,7 @@ import io.raftctl.server.TestServer;
 import io.raftctl.server.TestSettings;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
+import io.raftctl.transport.RefusalKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +97,7 @@ class RegistrationTest {
       assertThat(leader.server.expelled())
           .succeedsWithin(Duration.ofSeconds(30))
           .isEqualTo(MembershipChange.refusalOfRemoved(TWO));
+      assertThat(leader.server.expulsion().join().kind()).isEqualTo(RefusalKind.EXCLUDED);
     }
   }
 

@@ -6,6 +6,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.api.Address;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.proto.v1.AppendEntries;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.LogEntry;
@@ -19,7 +21,9 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.FreePorts;
 import io.raftctl.testing.Proxy;
+import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.Link;
+import io.raftctl.transport.RefusalKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -387,7 +391,8 @@ class PeerDeliveryTest {
     pair.get(1).removed.add(ONE);
     pair.get(0).send(heartbeat(ONE, TWO));
     Await.until("it knows", () -> !pair.get(0).expelled.isEmpty());
-    assertThat(pair.get(0).expelled.peek()).isEqualTo("node 1 was removed");
+    Problem reason = new Problem(ErrorCode.DENIED, "node 1 was removed", "");
+    assertThat(pair.get(0).expelled.peek()).isEqualTo(new Expulsion(reason, RefusalKind.EXCLUDED));
     assertThat(pair.get(1).received).isEmpty();
   }
 

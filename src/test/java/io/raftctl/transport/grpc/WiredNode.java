@@ -6,8 +6,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.Expulsion;
 import io.raftctl.transport.LinkFaults;
 import io.raftctl.transport.MessageCounts;
+import io.raftctl.transport.RefusalKind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,7 +32,7 @@ final class WiredNode implements AutoCloseable {
   final MessageCounts traffic = new MessageCounts();
   final Queue<Message> received = new ConcurrentLinkedQueue<>();
   final Queue<String> log = new ConcurrentLinkedQueue<>();
-  final Queue<String> expelled = new ConcurrentLinkedQueue<>();
+  final Queue<Expulsion> expelled = new ConcurrentLinkedQueue<>();
   final Set<NodeId> removed = new ConcurrentSkipListSet<>();
   final Map<NodeId, Long> incarnations = new ConcurrentSkipListMap<>();
 
@@ -94,11 +96,12 @@ final class WiredNode implements AutoCloseable {
       NodeId node, long incarnation, List<String> peers) {
     incarnations.put(node, incarnation);
     if (removed.contains(node)) {
-      return new ClusterCheck.Refusal(true, "node " + node + " was removed");
+      return new ClusterCheck.Refusal(RefusalKind.EXCLUDED, "node " + node + " was removed");
     }
     return peers.contains(node.value())
         ? null
-        : new ClusterCheck.Refusal(false, "its id '" + node + "' is none of this node's peers");
+        : new ClusterCheck.Refusal(
+            RefusalKind.OTHER, "its id '" + node + "' is none of this node's peers");
   }
 
   void send(Message... messages) {
