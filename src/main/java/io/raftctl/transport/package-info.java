@@ -9,8 +9,9 @@
 ///
 /// [Transport] is the interface: the simulator implements it with its own network. Read
 /// [Transport], then [LinkFaults], which holds each cut direction as a [Link]. [MemberAddresses]
-/// chooses the [Address] of each member, in production and in the simulation. This package uses no
-/// wire format, socket or thread, and imports only types of the core.
+/// chooses the address of each member, in production and in the simulation. [RefusalKind] and
+/// [Expulsion] tell a node why others refuse it. This package uses no wire format, socket or
+/// thread, and imports only types of the core and of `api`.
 @NullMarked
 package io.raftctl.transport;
 

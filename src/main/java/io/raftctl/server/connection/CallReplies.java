@@ -40,7 +40,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /// reads again, and until then the client holds almost no memory.
   private static final int PIECE_BYTES_MIN = 256;
 
-  private final GrpcCalls.Call call;
+  private final GrpcCall call;
   private final MethodDescriptor<Q, A> method;
   private final Context context = Context.current();
 
@@ -71,7 +71,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private record End(Status status, Metadata trailers) {}
 
   /// @param method the method as the service knows it
-  CallReplies(ServerCall<Q, A> grpc, MethodDescriptor<Q, A> method, GrpcCalls.Call call) {
+  CallReplies(ServerCall<Q, A> grpc, MethodDescriptor<Q, A> method, GrpcCall call) {
     super(grpc);
     this.method = method;
     this.call = call;
@@ -94,7 +94,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /// Counts a request for the metrics.
   void received(Object request) {
     if (isOfEtcd()) {
-      call.connection().all.etcdReceivedBytes.add(length(request));
+      call.connection.all.etcdReceivedBytes.add(length(request));
     }
   }
 
@@ -124,7 +124,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     long bytes = length(reply);
     unsentBytes.addAndGet(MESSAGE_BYTES + bytes);
     if (isOfEtcd()) {
-      call.connection().all.etcdSentBytes.add(bytes);
+      call.connection.all.etcdSentBytes.add(bytes);
     }
     add(reply, isStream());
   }
@@ -172,7 +172,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
           queue.remove();
           delegate().close(status, trailers);
         }
-        case Object _ when call.awaitsHeaders() -> {
+        case Object _ when call.direct == null && !call.stream.isHeadersSent() -> {
           execute(this::sendQueued); // gRPC has queued a task for the headers.
           return;
         }
@@ -189,8 +189,8 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   @SuppressWarnings("unchecked") // The service has sent it as a reply.
   private void sendShort(Message message) {
     int bytes = MESSAGE_BYTES + message.getSerializedSize();
-    if (awaited == null && !call.isProbe()) {
-      awaited = call.account.take(Share.REPLIES, bytes, _ -> execute(this::granted));
+    if (awaited == null && !call.isProbe) {
+      awaited = call.memory.account().take(Share.REPLIES, bytes, _ -> execute(this::granted));
       isWaiting = !awaited.isGranted();
     }
     if (isWaiting) {
@@ -199,20 +199,25 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     Hold hold = awaited;
     awaited = null;
     if (hold != null) {
-      heldSince = held.isEmpty() ? call.connection().second() : heldSince;
+      heldSince = held.isEmpty() ? call.connection.second() : heldSince;
       held.add(hold);
     }
-    if (call.isDirect()) {
+    if (call.direct != null) {
+      // A direct call writes its only message together with its status.
+
       delegate().sendMessage((A) queue.remove());
     } else {
-      var _ = call.write((Message) queue.remove()).addListener(_ -> sentShort(bytes));
+      var _ =
+          call.frames
+              .write(call.stream, (Message) queue.remove())
+              .addListener(_ -> sentShort(bytes));
     }
   }
 
   private void sentShort(int bytes) {
     if (!held.isEmpty()) {
       held.remove().close();
-      heldSince = call.connection().second();
+      heldSince = call.connection.second();
     }
     sent(bytes);
   }
@@ -236,7 +241,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       return;
     }
     if (sender == null) {
-      sender = new PieceSender(call.connection());
+      sender = new PieceSender(call.connection);
     }
     isInMessage = true;
     sender.send(new LongReply(message));
@@ -255,7 +260,8 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public int nextBytes() {
-      int wanted = Math.clamp(call.window(), PIECE_BYTES_MIN, PieceSender.PIECE_BYTES);
+      int window = call.frames.messages.window(call.stream);
+      int wanted = Math.clamp(window, PIECE_BYTES_MIN, PieceSender.PIECE_BYTES);
       return (int) Math.min(left, wanted);
     }
 
@@ -267,7 +273,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       }
       reader.fill(piece);
       left -= bytes;
-      return call.write(piece);
+      return call.frames.write(call.stream, piece);
     }
 
     @Override
@@ -289,7 +295,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   boolean hasStalled() {
     return (sender != null && sender.hasStalled(isStream()))
-        || (!held.isEmpty() && call.connection().all.isInTheWay(heldSince, true));
+        || (!held.isEmpty() && call.connection.all.isInTheWay(heldSince, true));
   }
 
   /// Returns all memory, because the stream is closed.

@@ -104,7 +104,7 @@ public final class GuardedService {
 
   /// Passes the messages of a call on until one cannot be read.
   private static final class Served<Q, A> extends ServerCall.Listener<Object> {
-    private final GrpcCalls.@Nullable Call counted;
+    private final @Nullable GrpcCall counted;
     private final @Nullable CallReplies<Q, A> replies;
     private final ServerCall<Q, A> call;
     private final ServerCall.Listener<Q> served;

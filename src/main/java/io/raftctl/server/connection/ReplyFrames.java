@@ -9,6 +9,7 @@ import io.grpc.InternalStatus;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -37,7 +38,7 @@ final class ReplyFrames {
   private static final byte[] STATUS_OK = new AsciiString("\0\13grpc-status\0010").toByteArray();
 
   private final Http2ConnectionHandler handler;
-  private final ChannelHandlerContext ctx;
+  final ChannelHandlerContext ctx;
   final FrameWriter messages;
 
   ReplyFrames(Http2ConnectionHandler handler, ChannelHandlerContext ctx) {
@@ -47,10 +48,25 @@ final class ReplyFrames {
   }
 
   /// Writes the headers of a reply, unless they are written already.
-  void begin(Http2Stream stream) {
+  private void begin(Http2Stream stream) {
     if (!stream.isHeadersSent()) {
       handler.encoder().writeHeaders(ctx, stream.id(), headers(), 0, false, ctx.newPromise());
     }
+  }
+
+  /// Sends a short message. gRPC has written the headers.
+  ChannelFuture write(Http2Stream stream, Message message) {
+    ChannelFuture written = messages.write(stream, message);
+    messages.flushSoon();
+    return written;
+  }
+
+  /// Sends a part of a message.
+  ChannelFuture write(Http2Stream stream, ByteBuf piece) {
+    begin(stream);
+    ChannelFuture written = messages.writePiece(stream, piece);
+    handler.flush(ctx);
+    return written;
   }
 
   /// Ends a call.

@@ -2,8 +2,8 @@
 ///
 /// ```
 ///   Connections --> Connection --+--> HttpConnection (in server.http)
-///   who gets in     one client   +--> GrpcCalls ------> CallReplies --> LazyMessage
-///                                     what arrives      what leaves     encoded piece by piece
+///   places          one client   +--> GrpcCalls --> GrpcCall --> CallReplies --> LazyMessage
+///                                     frames        requests     replies         long replies
 ///                       both protocols send long replies through a PieceSender
 /// ```
 ///

@@ -4,6 +4,8 @@
 /// AdminService      status, leadership, links, the log --+
 /// MemberService     changes of the members ---------------+--> Node, and Peers for other nodes
 /// TokenService      access tokens ------------------------+
+/// UserService       users, roles and logins --------------+
+/// FaultControl      cut links, delays, faults of the machine
 /// ```
 ///
 /// Read [AdminService] first. A method that may wait says so, and needs a thread of its own
