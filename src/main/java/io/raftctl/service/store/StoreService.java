@@ -10,6 +10,7 @@ import io.raftctl.service.CommandService;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.lease.LeaseService;
+import io.raftctl.service.store.lease.LeaseTimes;
 import io.raftctl.service.store.watch.WatchService;
 import io.raftctl.service.store.watch.WatchStarts;
 import io.raftctl.statemachine.Reply;
@@ -70,7 +71,7 @@ public final class StoreService {
     this.background = background;
     this.briefly = task -> background.brieflyAfter(Duration.ZERO, task);
     this.atLength = background::soon;
-    this.leases = new LeaseService(store, admission, leader, link, background);
+    this.leases = new LeaseService(store, new LeaseTimes(), admission, leader, link, background);
     this.watches =
         new WatchService(store, () -> new WatchStarts(this::newestRevision, leader), background);
   }

@@ -1,5 +1,7 @@
 package io.raftctl.service.store.lease;
 
+import io.raftctl.node.Answer;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
@@ -12,24 +14,27 @@ import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Lease;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Renews and lists leases, and ends those whose time is over. The leader answers all requests,
 /// because it counts the time. Grants and revocations are writes
 /// ([io.raftctl.service.store.StoreService#execute]).
-public final class LeaseService {
-  private final ReplicatedStore store;
-  private final Admission admission;
-  private final LeaderForwarder leader;
-  private final LeaderLink link;
-  private final Background background;
-  private final LeaseRenewal renewal;
-  private final LeaseExpiry expiry;
+public record LeaseService(
+    ReplicatedStore store,
+    LeaseTimes times,
+    Admission admission,
+    LeaderForwarder leader,
+    LeaderLink link,
+    Background background) {
 
   /// A lease at a revision.
   ///
@@ -42,29 +47,15 @@ public final class LeaseService {
   /// @param ids as in etcd, the lease that ends first comes first
   public record Listing(long revision, List<Long> ids) {}
 
-  public LeaseService(
-      ReplicatedStore store,
-      Admission admission,
-      LeaderForwarder leader,
-      LeaderLink link,
-      Background background) {
-    this.store = store;
-    this.admission = admission;
-    this.leader = leader;
-    this.link = link;
-    this.background = background;
-    LeaseTimes times = new LeaseTimes();
-    this.renewal = new LeaseRenewal(store, times, background);
-    this.expiry = new LeaseExpiry(store, times, background);
-  }
-
+  /// Begins to end the leases whose time is over.
   public void start() {
-    expiry.start();
+    new LeaseExpiry(store, times, background).start();
   }
 
   /// Notes that a lease was granted, or has ended.
   public void changed(long id) {
-    renewal.changed(id);
+    Lease lease = store.keysOrNone().leases().get(id);
+    times.changed(store.status(), id, lease, background.nanos());
   }
 
   /// Renews a lease, so that its whole time to live remains.
@@ -73,15 +64,49 @@ public final class LeaseService {
         caller,
         (timeout, state, failed) -> {
           admission.admitLeases(caller, List.of(id));
-          renewal.renew(
-              id,
+          store.read(
               timeout,
-              keys ->
-                  background.brieflyAfter(
-                      Duration.ZERO, () -> state.complete(state(keys, id, false))),
+              keys -> {
+                Runnable answer = () -> state.complete(state(keys, id, false));
+                Runnable done = () -> background.brieflyAfter(Duration.ZERO, answer);
+                renew(keys.leases().get(id), timeout, done, failed);
+              },
               failed);
         },
         to -> link.renew(to, id));
+  }
+
+  /// @param lease null if it has ended or was never granted
+  /// @param failed called instead of `done` if the lease was not renewed, or if the outcome is
+  ///   unknown
+  private void renew(
+      @Nullable Lease lease, Duration timeout, Runnable done, Consumer<Answer> failed) {
+    if (lease == null) {
+      done.run();
+      return;
+    }
+    NodeStatus now = store.status();
+    switch (times.renew(now, lease, background.nanos())) {
+      case DONE -> done.run();
+      case TRY_AGAIN ->
+          failed.accept(
+              new Answer.Unavailable(
+                  "the lease is ending or changing, or this node does not lead"));
+      case MUST_BE_RECORDED -> {
+        Request.RemainingTime whole = new Request.RemainingTime(lease.id(), lease.ttlSeconds());
+        store.submit(
+            RequestFormat.encode(new Request.LeaseTimes(List.of(whole))),
+            timeout,
+            _ -> {
+              times.settled(now.term(), lease.id());
+              done.run();
+            },
+            answer -> {
+              times.settled(now.term(), lease.id());
+              failed.accept(answer);
+            });
+      }
+    }
   }
 
   /// A stream that renews the lease of each request.
@@ -108,9 +133,14 @@ public final class LeaseService {
     if (lease == null) {
       return new State(keys.revision(), id, 0, -1, List.of());
     }
-    long left = renewal.left(lease).toSeconds();
+    long left = left(lease).toSeconds();
     return new State(
         keys.revision(), id, lease.ttlSeconds(), left, withKeys ? lease.keys() : List.of());
+  }
+
+  /// The remaining time of a lease; zero if it is over.
+  private Duration left(Lease lease) {
+    return times.left(store.status(), lease, background.nanos());
   }
 
   public CompletableFuture<Listing> list(Caller caller) {
@@ -122,7 +152,7 @@ public final class LeaseService {
         keys.revision(),
         keys.leases().values().stream()
             .filter(caller.permissions()::mayList)
-            .map(lease -> Map.entry(renewal.left(lease), lease.id()))
+            .map(lease -> Map.entry(left(lease), lease.id()))
             .sorted(Map.Entry.comparingByKey())
             .map(Map.Entry::getValue)
             .toList());

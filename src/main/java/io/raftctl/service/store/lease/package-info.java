@@ -2,7 +2,7 @@
 /// when its time is over.
 ///
 /// ```
-/// LeaseService -> LeaseRenewal, LeaseExpiry -> LeaseTimes -> RecordedTimes
+/// LeaseService, LeaseExpiry -> LeaseTimes -> RecordedTimes
 /// ```
 ///
 /// Read [LeaseTimes] first.
