@@ -71,7 +71,8 @@ public record NodeReport(
       SortedMap<String, Long> roundTripMicros,
       String name,
       List<String> clientUrls) {
-    private static final Details NONE = of(new JsonObject());
+    /// For a report without details, such as that of a simulated node.
+    public static final Details NONE = of(new JsonObject());
 
     private static Details of(JsonObject json) {
       TreeMap<String, Long> roundTrips = new TreeMap<>();
@@ -99,32 +100,6 @@ public record NodeReport(
           json.getString("name", ""),
           Json.texts(json, "clientUrls"));
     }
-  }
-
-  /// A report without details, such as that of a simulated node.
-  public NodeReport(
-      String id,
-      NodeRole role,
-      long term,
-      @Nullable String leader,
-      long commitIndex,
-      long appliedIndex,
-      long lastIndex,
-      long lastTerm,
-      boolean blocked,
-      Set<String> blockedLinks) {
-    this(
-        id,
-        role,
-        term,
-        leader,
-        commitIndex,
-        appliedIndex,
-        lastIndex,
-        lastTerm,
-        blocked,
-        blockedLinks,
-        Details.NONE);
   }
 
   /// Whether the JSON is the status of a node.

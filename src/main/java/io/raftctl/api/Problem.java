@@ -78,6 +78,18 @@ public record Problem(
     return hint.isEmpty() ? message : message + "; " + hint;
   }
 
+  /// Replaces control characters, so that text from another program stays one line and moves no
+  /// cursor.
+  public static String oneLine(String text) {
+    StringBuilder line = new StringBuilder(text);
+    for (int i = 0; i < line.length(); i++) {
+      if (Character.isISOControl(line.charAt(i))) {
+        line.setCharAt(i, ' ');
+      }
+    }
+    return line.toString();
+  }
+
   /// The problem in a line that ends with its hint, after the last semicolon.
   public static Problem of(ErrorCode code, String line) {
     return received(code, line, null);

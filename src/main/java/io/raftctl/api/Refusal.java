@@ -139,7 +139,7 @@ public enum Refusal {
   NOT_LEADER(ErrorCode.NEGATIVE, Status.FAILED_PRECONDITION, "not leader"),
   BAD_TRANSFEREE(ErrorCode.NEGATIVE, Status.FAILED_PRECONDITION, "bad leader transferee");
 
-  /// The status codes of gRPC that the table uses. One-shot commands load no class of gRPC.
+  /// The status codes of gRPC that raftctl sends. One-shot commands load no class of gRPC.
   public enum Status {
     CANCELLED,
     UNKNOWN,
@@ -148,8 +148,10 @@ public enum Refusal {
     PERMISSION_DENIED,
     RESOURCE_EXHAUSTED,
     FAILED_PRECONDITION,
+    ABORTED,
     OUT_OF_RANGE,
     UNIMPLEMENTED,
+    INTERNAL,
     UNAVAILABLE,
     UNAUTHENTICATED
   }

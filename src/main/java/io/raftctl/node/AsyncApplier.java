@@ -1,8 +1,8 @@
 package io.raftctl.node;
 
 import io.raftctl.node.NodeRequest.Query;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.reply.ReplyMark;
-import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.raft.Effects;
@@ -49,7 +49,7 @@ public final class AsyncApplier implements Applier {
   private final Runnable workCame;
   private final Runnable resultsCame;
   private final Consumer<Input> toCore;
-  private final ReplyWatch replies;
+  private final ReplyGate replies;
 
   /// Whether all members know the format of a [ReplyMark].
   private boolean marksReplies;
@@ -86,7 +86,7 @@ public final class AsyncApplier implements Applier {
   /// @param recovered the state that the machine has from a snapshot
   /// @param workCame wakes the worker; must not block
   /// @param resultsCame wakes the loop for another turn; must not block
-  /// @param toCore takes inputs for the core: marks to propose ([ReplyWatch]), and entries that are
+  /// @param toCore takes inputs for the core: marks to propose ([ReplyGate]), and entries that are
   ///   damaged; must not block
   public AsyncApplier(
       SessionMachine machine,
@@ -96,7 +96,7 @@ public final class AsyncApplier implements Applier {
       Runnable workCame,
       Runnable resultsCame,
       Consumer<Input> toCore,
-      ReplyWatch replies) {
+      ReplyGate replies) {
     this.machine = machine;
     this.log = log;
     this.pending = pending;
@@ -224,7 +224,7 @@ public final class AsyncApplier implements Applier {
     } catch (MachineLostException e) {
       startOver();
       return true;
-    } catch (ReplyWatch.UnsettledException e) {
+    } catch (ReplyGate.UnsettledException e) {
       return false;
     }
   }

@@ -2,7 +2,7 @@ package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.node.NodeRequest.Query;
-import io.raftctl.node.reply.ReplyWatch;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.raft.Effects;
@@ -206,7 +206,7 @@ public final class InlineApplier implements Applier {
   private static boolean ranAt(EntryId id, RequestState requestState) {
     return requestState instanceof RequestState.Applied(LogPosition at, Reply reply)
         && at.index() == id.index()
-        && !ReplyWatch.isSkipped(reply);
+        && !ReplyGate.isSkipped(reply);
   }
 
   @Override

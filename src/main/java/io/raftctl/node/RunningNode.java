@@ -1,6 +1,6 @@
 package io.raftctl.node;
 
-import io.raftctl.node.reply.ReplyWatch;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.HeapMemory;
@@ -119,7 +119,7 @@ public final class RunningNode implements AutoCloseable {
                 applying::wake,
                 threads::wake,
                 inbox::put,
-                new ReplyWatch(external.replyTimeout().dividedBy(tick), external::discardState))
+                new ReplyGate(external.replyTimeout().dividedBy(tick), external::discardState))
             : null;
     this.asyncApplier = asyncApplier;
     Applier applier =

@@ -77,32 +77,4 @@ public record RaftConfig(
           "the election timeout must be longer than the heartbeat interval");
     }
   }
-
-  /// The settings of a node whose directory was not restored.
-  public RaftConfig(
-      NodeId id,
-      long incarnation,
-      List<NodeId> voters,
-      int electionTicksMin,
-      int heartbeatTicks,
-      Features features,
-      Limits limits,
-      int formats) {
-    this(
-        id, incarnation, voters, electionTicksMin, heartbeatTicks, features, limits, formats, null);
-  }
-
-  /// These settings for a node of a restored cluster.
-  public RaftConfig with(Restored start) {
-    return new RaftConfig(
-        id,
-        incarnation,
-        voters,
-        electionTicksMin,
-        heartbeatTicks,
-        features,
-        limits,
-        formats,
-        start);
-  }
 }

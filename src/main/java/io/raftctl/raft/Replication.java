@@ -1,5 +1,6 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.log.CommitConflict;
 import io.raftctl.raft.progress.Progress;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,8 @@ record Replication(RaftState state, Election election, SnapshotTransfer snapshot
     Role.Follower follower = election.onLeaderMessage(request.from());
     EntryId previous = request.previous();
     if (!state.rules.continues(state.log, request)) {
-      assert previous.index() > state.commitIndex : "the leader lacks our committed " + previous;
+      assert previous.index() > state.commitIndex
+          : new CommitConflict("the leader lacks our committed " + previous);
       EntryId hint = state.log.lastPossibleMatch(previous);
       state.out.sendNow(
           new Message.AppendRejected(state.id(), request.from(), state.term, previous, hint));
@@ -110,7 +112,8 @@ record Replication(RaftState state, Election election, SnapshotTransfer snapshot
     List<Entry> fitting = state.fitting(allowed(fresh, request.commitIndex()));
     if (!fitting.isEmpty()) {
       long first = fitting.getFirst().index();
-      assert first > state.commitIndex : "a committed entry never changes, not even " + first;
+      assert first > state.commitIndex
+          : new CommitConflict("a committed entry never changes, not even " + first);
       state.replaceFrom(first, fitting); // Discards entries of a deposed leader.
     }
 

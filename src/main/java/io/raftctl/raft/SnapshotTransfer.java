@@ -1,5 +1,6 @@
 package io.raftctl.raft;
 
+import io.raftctl.raft.log.CommitConflict;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.progress.Progress;
 import io.raftctl.raft.progress.TransferProgress;
@@ -130,7 +131,8 @@ final class SnapshotTransfer {
       election.follow(last.term(), null);
     }
     if (!state.log.contains(last)) {
-      assert !(state.role instanceof Role.Leader) : "a leader lacks the committed " + last;
+      assert !(state.role instanceof Role.Leader)
+          : new CommitConflict("a leader lacks the committed " + last);
       state.log.startAfter(last);
       Configuration members = received.members();
       state.configurations.restart(

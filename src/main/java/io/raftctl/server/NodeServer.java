@@ -73,7 +73,6 @@ public final class NodeServer implements AutoCloseable {
   private final CompletableFuture<Void> led = new CompletableFuture<>();
   private final CompletableFuture<String> halted = new CompletableFuture<>();
   private final CompletableFuture<Expulsion> expulsion = new CompletableFuture<>();
-  private final CompletableFuture<String> expelled = expulsion.thenApply(it -> it.problem().line());
   private final CompletableFuture<Void> mismatched = new CompletableFuture<>();
 
   /// The actions that release resources; the last resource is released first.
@@ -419,11 +418,6 @@ public final class NodeServer implements AutoCloseable {
   /// Completes if the cluster does not accept this node as a member. The process should end then.
   public CompletableFuture<Expulsion> expulsion() {
     return expulsion;
-  }
-
-  /// The problem of the [#expulsion] in one line.
-  public CompletableFuture<String> expelled() {
-    return expelled;
   }
 
   /// Completes if the data of this node are not those of its peers' cluster. The node runs on.

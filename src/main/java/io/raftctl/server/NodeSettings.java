@@ -95,7 +95,7 @@ public record NodeSettings(
   }
 
   /// @param incarnation the incarnation of the data directory
-  RaftConfig raft(long incarnation) {
+  RaftConfig raft(long incarnation, RaftConfig.@Nullable Restored restored) {
     int electionTicks = Math.toIntExact(electionTimeout.dividedBy(tick()));
     return new RaftConfig(
         id,
@@ -105,7 +105,8 @@ public record NodeSettings(
         TICKS_IN_A_HEARTBEAT,
         paper ? RaftConfig.Features.PAPER : RaftConfig.Features.DEFAULT,
         limits(Runtime.getRuntime().maxMemory()),
-        FormatVersion.NEWEST);
+        FormatVersion.NEWEST,
+        restored);
   }
 
   /// The default limits, or smaller ones if the heap is small, so that most of it is left for data.

@@ -79,14 +79,15 @@ record StoredNode(
   }
 
   private RaftConfig raft(DataDirectory.Identity identity) {
-    RaftConfig config = settings.raft(identity.incarnation());
+
     RestoreOptions changes = identity.origin().options();
     if (identity.origin().equals(DataDirectory.Origin.NONE)) {
-      return config;
+      return settings.raft(identity.incarnation(), null);
     }
     long revision = changes.raisesRevision() ? revisionAt(Instant.now()) : 0;
     RestoreEntry entry = new RestoreEntry(revision, changes.dropsTokens());
-    return config.with(new RaftConfig.Restored(identity.origin().lastIndex(), entry));
+    return settings.raft(
+        identity.incarnation(), new RaftConfig.Restored(identity.origin().lastIndex(), entry));
   }
 
   /// The revision of a cluster that is restored at this time: the microseconds since 1970. No

@@ -102,19 +102,24 @@ class ObservationTest {
     Observation even = view(node("1", "leader", 2, "1"), node("2", "follower", 2, "1"));
     assertThat(even.converged(Set.of("1", "2"))).isTrue();
     assertThat(even.converged(Set.of("1", "2", "3"))).as("3 runs and did not answer").isFalse();
-    NodeReport behind = new NodeReport("2", NodeRole.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of());
+    NodeReport behind =
+        new NodeReport(
+            "2", NodeRole.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of(), NodeReport.Details.NONE);
     assertThat(view(node("1", "leader", 2, "1"), behind).converged(Set.of("1", "2"))).isFalse();
   }
 
   @Test
   void nodesHaveCaughtUpAtTheIndex() {
     NodeReport leader = node("1", "leader", 2, "1");
-    NodeReport behind = new NodeReport("2", NodeRole.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of());
+    NodeReport behind =
+        new NodeReport(
+            "2", NodeRole.FOLLOWER, 2, "1", 6, 6, 7, 2, false, Set.of(), NodeReport.Details.NONE);
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2"), 6)).isTrue();
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2"), 7)).isFalse();
     assertThat(view(leader, behind).caughtUp(Set.of("1", "2", "3"), 6)).as("no answer").isFalse();
     NodeReport elsewhere =
-        new NodeReport("3", NodeRole.CANDIDATE, 3, null, 7, 7, 7, 2, false, Set.of());
+        new NodeReport(
+            "3", NodeRole.CANDIDATE, 3, null, 7, 7, 7, 2, false, Set.of(), NodeReport.Details.NONE);
     assertThat(view(leader, behind, elsewhere).caughtUp(Set.of("3"), 6)).as("new term").isFalse();
     assertThat(view(behind).caughtUp(Set.of("2"), 6)).as("nobody leads").isFalse();
   }
@@ -132,9 +137,30 @@ class ObservationTest {
 
   private static Observation writing(long leader, long follower) {
     return view(
-        new NodeReport("1", NodeRole.LEADER, 2, "1", leader, leader, leader, 2, false, Set.of()),
         new NodeReport(
-            "2", NodeRole.FOLLOWER, 2, "1", follower, follower, leader, 2, false, Set.of()));
+            "1",
+            NodeRole.LEADER,
+            2,
+            "1",
+            leader,
+            leader,
+            leader,
+            2,
+            false,
+            Set.of(),
+            NodeReport.Details.NONE),
+        new NodeReport(
+            "2",
+            NodeRole.FOLLOWER,
+            2,
+            "1",
+            follower,
+            follower,
+            leader,
+            2,
+            false,
+            Set.of(),
+            NodeReport.Details.NONE));
   }
 
   @Test
@@ -189,11 +215,22 @@ class ObservationTest {
   }
 
   private static NodeReport node(String id, String role, long term, String leader) {
-    return new NodeReport(id, NodeRole.of(role), term, leader, 7, 7, 7, 2, false, Set.of());
+    return new NodeReport(
+        id, NodeRole.of(role), term, leader, 7, 7, 7, 2, false, Set.of(), NodeReport.Details.NONE);
   }
 
   private static NodeReport cut(NodeReport node, String... links) {
     return new NodeReport(
-        node.id(), node.role(), node.term(), node.leader(), 7, 7, 7, 2, false, Set.of(links));
+        node.id(),
+        node.role(),
+        node.term(),
+        node.leader(),
+        7,
+        7,
+        7,
+        2,
+        false,
+        Set.of(links),
+        NodeReport.Details.NONE);
   }
 }

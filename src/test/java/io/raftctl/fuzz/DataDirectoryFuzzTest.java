@@ -215,7 +215,8 @@ class DataDirectoryFuzzTest {
         3,
         RaftConfig.Features.PAPER,
         RaftConfig.Limits.DEFAULT,
-        FormatVersion.NEWEST);
+        FormatVersion.NEWEST,
+        null);
   }
 
   private static RandomGenerator random() {

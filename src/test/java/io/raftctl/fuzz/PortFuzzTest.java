@@ -151,7 +151,7 @@ class PortFuzzTest {
   /// Checks that the node has kept its state and accepts another increment.
   private void look() throws Exception {
     assertThat(server.halted()).isNotDone();
-    assertThat(server.expelled()).isNotDone();
+    assertThat(server.expulsion()).isNotDone();
     JsonObject status = status();
     assertThat(status.getLong("term")).as("the term").isEqualTo(term);
     assertThat(status.getString("role")).isEqualTo("leader");

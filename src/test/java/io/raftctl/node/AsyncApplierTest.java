@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.RequestId;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.reply.ReplyMark;
-import io.raftctl.node.reply.ReplyWatch;
 import io.raftctl.node.snapshot.AppliedState;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.space.MemoryGuard;
@@ -140,7 +140,7 @@ class AsyncApplierTest {
         () -> workCalls++,
         () -> turnCalls++,
         toCore::add,
-        new ReplyWatch(ticksMax, () -> {}));
+        new ReplyGate(ticksMax, () -> {}));
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.raftctl.node;
 
 import io.raftctl.api.RequestId;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
-import io.raftctl.node.reply.ReplyWatch;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.MemoryGuard;
@@ -70,7 +70,8 @@ final class LoneNode {
             2,
             RaftConfig.Features.DEFAULT,
             RaftConfig.Limits.DEFAULT,
-            FormatVersion.NEWEST);
+            FormatVersion.NEWEST,
+            null);
     Raft raft = new Raft(config, log.hardState(), log, List.of(), null, random);
     machine = new SessionMachine(store, new SessionTable(SessionLimits.DEFAULT));
     NodeStorage.Recovered nothing = NodeStorage.Recovered.NOTHING;
@@ -78,7 +79,7 @@ final class LoneNode {
     applier =
         store instanceof ExternalMachine
             ? new AsyncApplier(
-                machine, log, pending, nothing, wake, wake, next::add, new ReplyWatch(0, wake))
+                machine, log, pending, nothing, wake, wake, next::add, new ReplyGate(0, wake))
             : new InlineApplier(machine, pending, nothing);
     storage = new NodeStorage(log, SnapshotStore.open(disk, "test"), Long.MAX_VALUE);
     snapshots =

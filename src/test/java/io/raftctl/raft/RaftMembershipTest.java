@@ -14,7 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftctl.raft.Message.AppendAccepted;
 import io.raftctl.raft.Message.AppendEntries;
 import io.raftctl.raft.kit.CoreCluster;
+import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.raft.role.NodeRole;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -191,7 +193,7 @@ class RaftMembershipTest {
     void changeBasedOnOutdatedMembersIsRefused() {
       var before = cluster.raft(1).members();
       learn("4");
-      var change = new io.raftctl.raft.members.MembershipChange(nodes("1,2"), nodes(""));
+      var change = new MembershipChange(nodes("1,2"), nodes(""), nodes(""), new TreeMap<>());
       cluster.node(1).step(new Input.ChangeMembers(99, before, change));
       assertThat(refusal(99)).isEqualTo(Effects.Reason.MEMBERS_CHANGED);
     }

@@ -132,7 +132,7 @@ class NodeServerTest {
       Await.until(
           "the refusal is logged", () -> log.stream().anyMatch(it -> it.contains("forbidden")));
       assertThat(log).noneMatch(it -> it.contains("\n") || it.contains("rules"));
-      assertThat(server.expelled()).isNotDone();
+      assertThat(server.expulsion()).isNotDone();
     }
   }
 
@@ -142,7 +142,7 @@ class NodeServerTest {
       Await.until("the node leads", () -> leader.led().isDone());
       NodeSettings everywhere = joining(new Address("0.0.0.0", 0), leader.address());
       try (NodeServer server = TestNodes.start(everywhere, _ -> {})) {
-        assertThat(server.expelled())
+        assertThat(server.expulsion().thenApply(it -> it.problem().line()))
             .succeedsWithin(Duration.ofSeconds(30))
             .isEqualTo(
                 "other nodes cannot reach node 4 at %s; ".formatted(server.address())

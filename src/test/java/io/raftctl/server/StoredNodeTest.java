@@ -39,6 +39,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -118,7 +119,9 @@ class StoredNodeTest {
   private Answer addLearner() {
     Configuration alone = started.join().status().members();
     CompletableFuture<Answer> outcome = new CompletableFuture<>();
-    MembershipChange change = new MembershipChange(alone.voters(), new TreeSet<>(List.of(TWO)));
+    MembershipChange change =
+        new MembershipChange(
+            alone.voters(), new TreeSet<>(List.of(TWO)), new TreeSet<>(), new TreeMap<>());
     started
         .join()
         .request(

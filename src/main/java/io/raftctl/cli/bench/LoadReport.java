@@ -1,6 +1,7 @@
 package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
@@ -41,7 +42,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         .map(Samples::reason)
         .filter(reason -> !reason.isEmpty())
         .limit(1)
-        .forEach(reason -> report.line("for example: " + Report.oneLine(reason)));
+        .forEach(reason -> report.line("for example: " + Problem.oneLine(reason)));
     Load load = result.load();
     report.line(
         "%d clients on %s, %d keys of %d bytes, values of %d bytes, measured for %.1f s"

@@ -48,8 +48,7 @@ final class HistoryText {
     } catch (CharacterCodingException e) {
       throw binary(path, name, " is not valid UTF-8", TextInput.ADVICE);
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot read " + name + ": " + FileErrors.reason(e), "name a readable file");
+      throw FileErrors.failed("cannot read " + name, e, "name a readable file");
     }
   }
 

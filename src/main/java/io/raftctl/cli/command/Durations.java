@@ -38,11 +38,6 @@ public final class Durations {
         "'%s' is not a duration from %s to %s, such as %s".formatted(text, min, max, examples));
   }
 
-  /// The microseconds of a decimal number of `ms`, `s`, `m` or `h`.
-  public static long micros(String number, String unit) {
-    return Times.micros(number, unit);
-  }
-
   /// @return 0 if the text is not a duration
   private static long millis(String text) {
     return Times.parse(text).map(Duration::toMillis).orElse(0L);

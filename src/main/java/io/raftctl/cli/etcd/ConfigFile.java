@@ -78,8 +78,7 @@ final class ConfigFile {
     try (InputStream input = Files.newInputStream(file)) {
       bytes = input.readNBytes(BYTES_MAX + 1);
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot read " + name + ": " + FileErrors.reason(e), "correct --config-file");
+      throw FileErrors.failed("cannot read " + name, e, "correct --config-file");
     }
     if (bytes.length > BYTES_MAX) {
       throw ClusterException.usage(name + " is larger than 64 KiB", "name etcd's configuration");

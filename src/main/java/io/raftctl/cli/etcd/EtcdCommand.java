@@ -13,13 +13,13 @@ import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.process.SystemdNotice;
-import io.raftctl.raft.NodeId;
-import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
+import io.raftctl.transport.Expulsion;
+import io.raftctl.transport.RefusalKind;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ public final class EtcdCommand extends Subcommand {
     String urls = String.join(", ", server.attributes().clientUrls());
     Runnable announce = () -> announceReady(server, urls, console, log);
     var _ = server.led().thenRunAsync(announce, Thread::startVirtualThread);
-    var _ = server.expelled().thenAccept(reason -> logRemoval(reason, settings.id(), log));
+    var _ = server.expulsion().thenAccept(reason -> logRemoval(reason, log));
     var _ = server.mismatched().thenRun(() -> logMismatch(name, console));
     return node.awaitFailure(
         "to use it again, remove it if it is still listed, delete its data directory, and run"
@@ -108,9 +108,8 @@ public final class EtcdCommand extends Subcommand {
   }
 
   /// Start scripts delete the data directory after this line, so other refusals do not get it.
-  private static void logRemoval(String reason, NodeId id, NodeLog log) {
-    if (reason.contains(MembershipChange.refusalOfRemoved(id))
-        || reason.contains(MembershipChange.refusalAfterLostDisk(id))) {
+  private static void logRemoval(Expulsion reason, NodeLog log) {
+    if (reason.kind() == RefusalKind.EXCLUDED) {
       log.error("the member has been permanently removed from the cluster");
     }
   }
@@ -127,7 +126,7 @@ public final class EtcdCommand extends Subcommand {
   }
 
   private static void announceReady(NodeServer server, String urls, Console console, NodeLog log) {
-    if (server.expelled().isDone()) {
+    if (server.expulsion().isDone()) {
       return; // Another node has refused it.
     }
     if (server.hasPeers()) {

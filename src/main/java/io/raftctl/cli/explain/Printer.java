@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
@@ -106,7 +107,7 @@ final class Printer {
       return;
     }
     for (Explanation explanation : explanations) {
-      report.line(Report.oneLine(explanation.title()));
+      report.line(Problem.oneLine(explanation.title()));
       explanation.sentences().forEach(it -> line("  ", it));
     }
     if (!events.isEmpty()) {
@@ -145,7 +146,7 @@ final class Printer {
 
   /// Prints a sentence, and its rule if it is the first one with this rule.
   private void line(String before, Sentence sentence) {
-    report.line(before + Report.oneLine(sentence.text()));
+    report.line(before + Problem.oneLine(sentence.text()));
     if (!sentence.rule().isEmpty() && rules.add(sentence.rule())) {
       report.line(" ".repeat(before.length()) + "(" + sentence.rule() + ")");
     }

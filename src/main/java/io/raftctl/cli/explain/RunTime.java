@@ -1,6 +1,6 @@
 package io.raftctl.cli.explain;
 
-import io.raftctl.cli.command.Durations;
+import io.raftctl.lab.script.Times;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Objects;
@@ -21,7 +21,7 @@ final class RunTime {
       throw new IllegalArgumentException(
           "'" + text + "' is not a moment of a run, such as 450ms, 12.3s or 12.3");
     }
-    return Durations.micros(shape.group(1), Objects.requireNonNullElse(shape.group(2), "s"));
+    return Times.micros(shape.group(1), Objects.requireNonNullElse(shape.group(2), "s"));
   }
 
   /// The time since an event, such as `12.3s ago`.

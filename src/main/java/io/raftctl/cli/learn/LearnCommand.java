@@ -1,11 +1,11 @@
 package io.raftctl.cli.learn;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.scenario.ScenarioFiles;
-import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
@@ -107,7 +107,7 @@ public final class LearnCommand extends Subcommand {
     }
     if (Options.isSet(open)) {
       opener.open(file);
-      report.print(Report.oneLine("opened " + file), JsonData.of("opened", file.toString()));
+      report.print(Problem.oneLine("opened " + file), JsonData.of("opened", file.toString()));
     }
     return ExitCode.DONE;
   }
@@ -144,7 +144,7 @@ public final class LearnCommand extends Subcommand {
     if (atTask && lesson.task() == null) {
       return report.misused(name + " has no task", "leave out --task");
     }
-    PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, false);
+    PlayedLesson played = PlayedLesson.of(lesson, false);
     int number = Course.NAMES.indexOf(name) + 1;
     String heading =
         (number == 0 ? "" : "Lesson %d of %d: ".formatted(number, Course.NAMES.size()))
@@ -190,7 +190,7 @@ public final class LearnCommand extends Subcommand {
     return prompt -> {
       console.out().append(prompt).flush();
       String line = lines.readLine();
-      console.out().append(line == null ? "" : Report.oneLine(line) + "\n");
+      console.out().append(line == null ? "" : Problem.oneLine(line) + "\n");
       return line;
     };
   }

@@ -120,7 +120,7 @@ final class LessonDialogue {
 
   /// Returns when the student has solved the task, or skips it.
   void setTask(Lesson lesson, Task task) throws IOException, Left {
-    TaskAttempt attempt = new TaskAttempt(lesson, task, StoryText.FAILURES);
+    TaskAttempt attempt = new TaskAttempt(lesson, task);
     text.heading("Your task");
     text.paragraph(task.text());
     show(attempt);

@@ -1,6 +1,7 @@
 package io.raftctl.cli.learn;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.JsonData;
@@ -66,14 +67,14 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
     if (listsFiles) {
       String written = Path.of(folder, name).toString();
       report.print(
-          Report.oneLine("wrote %s: %s".formatted(written, title)),
+          Problem.oneLine("wrote %s: %s".formatted(written, title)),
           JsonData.of("title", title).and("page", written));
     }
     return file;
   }
 
   private static JsonData data(Lesson lesson) {
-    PlayedLesson played = PlayedLesson.of(lesson, StoryText.FAILURES, true);
+    PlayedLesson played = PlayedLesson.of(lesson, true);
     JsonData data = run(played.story()).and("title", lesson.title());
     Story broken = played.broken();
     Harm harm = broken == null ? null : broken.harm();
@@ -121,7 +122,7 @@ record LessonPages(Report report, String folder, boolean listsFiles) {
         new Lesson(lesson.source(), "", script, List.of(), null, 0, new TreeMap<>(), null);
     String name = baseName(lesson.source()).replaceFirst("^-", "./-");
     String word = name.matches("[\\w./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
-    return run(Story.play(setup, null, StoryText.FAILURES, true, null))
+    return run(Story.play(setup, null, true, null))
         .and("text", task.text())
         .and("command", "raftctl learn " + word + " --task")
         .and("hints", task.hints())

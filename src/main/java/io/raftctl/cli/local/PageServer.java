@@ -96,11 +96,6 @@ final class PageServer implements Routes, AutoCloseable {
     Thread.ofVirtual().name(request.path()).start(() -> done.accept(answer(request)));
   }
 
-  @Override
-  public RouteResponse refusal(Refusal refusal) {
-    return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
-  }
-
   private RouteResponse answer(RouteRequest request) {
     try {
       if (request.method().equals("POST") && request.provenance().foreign(List.of())) {

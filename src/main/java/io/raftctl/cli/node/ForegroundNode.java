@@ -71,12 +71,12 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
   ///
   /// @param advice what to do if the cluster does not accept the node and gives no hint
   public ExitCode awaitFailure(String advice) {
-    CompletableFuture.anyOf(server.halted(), server.expelled()).join();
+    CompletableFuture.anyOf(server.halted(), server.expulsion()).join();
     // The reply to the removal of this node may still be under way, so a removed node ends later.
     server.halted().copy().completeOnTimeout("", LAST_REPLIES_MILLIS, TimeUnit.MILLISECONDS).join();
     server.close();
-    if (server.expelled().isDone()) {
-      return report.fail(refusal(settings.id(), server.expelled().join(), advice));
+    if (server.expulsion().isDone()) {
+      return report.fail(refusal(settings.id(), server.expulsion().join().problem(), advice));
     }
     String reason = server.halted().join();
     return report.failed(
@@ -84,11 +84,9 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
         "find the cause before you start it again");
   }
 
-  /// @param reason the answer of the cluster, perhaps with a hint after a semicolon
-  static Problem refusal(NodeId id, String reason, String advice) {
-    String line = "node %s does not belong to the cluster: %s".formatted(id, reason);
-    Problem problem = Problem.of(ErrorCode.DENIED, line);
-    return problem.hint().isEmpty() ? new Problem(ErrorCode.DENIED, line, advice) : problem;
+  static Problem refusal(NodeId id, Problem reason, String advice) {
+    String message = "node %s does not belong to the cluster: %s".formatted(id, reason.message());
+    return new Problem(ErrorCode.DENIED, message, reason.hint()).orHint(advice);
   }
 
   /// Ends the process with exit code 0 after a signal, which the JVM would not do by itself. If the
@@ -97,7 +95,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
     Runnable stop =
         () -> {
           server.close();
-          if (!server.halted().isDone() && !server.expelled().isDone()) {
+          if (!server.halted().isDone() && !server.expulsion().isDone()) {
             Runtime.getRuntime().halt(ExitCode.DONE.code());
           }
         };

@@ -2,6 +2,7 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
 import io.raftctl.api.TokenList;
 import io.raftctl.cli.command.ClientOptions;
@@ -175,6 +176,6 @@ public final class TokenCommand extends Subcommand {
   }
 
   private static String dash(String text) {
-    return text.isEmpty() ? "-" : Report.oneLine(text);
+    return text.isEmpty() ? "-" : Problem.oneLine(text);
   }
 }

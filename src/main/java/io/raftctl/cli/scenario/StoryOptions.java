@@ -74,7 +74,7 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
 
   /// The page with both runs. The story runs again, with its rule.
   private static String comparison(Lesson lesson, Story broken, Harm harm) {
-    Story kept = Story.play(lesson, null, StoryText.FAILURES, true, null);
+    Story kept = Story.play(lesson, null, true, null);
     return StoryPage.comparison(
         JsonData.of("title", broken.title())
             .and("harm", StoryText.forPage(harm))
@@ -85,7 +85,7 @@ public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
   private Story play(Lesson lesson, @Nullable Rule without) throws IOException {
     try (PrintStream lines = openTrace()) {
       Consumer<String> reader = lines == null ? null : lines::println;
-      return Story.play(lesson, without, StoryText.FAILURES, page != null, reader);
+      return Story.play(lesson, without, page != null, reader);
     }
   }
 

@@ -1,16 +1,12 @@
 package io.raftctl.cli.scenario;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.Console;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.JsonData;
-import io.raftctl.cli.terminal.Report;
-import io.raftctl.lab.learn.Failures;
 import io.raftctl.lab.learn.Story;
 import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.Rule;
 import java.io.PrintStream;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Prints the steps of a [Story] for a reader at a terminal.
@@ -23,13 +19,6 @@ public final class StoryText {
 
   private static final Pattern ROLE = Pattern.compile("leader|follower");
 
-  /// Reports the failure of a line as `scenario run` does.
-  public static final Failures FAILURES =
-      (failure, to) -> {
-        Console console = new Console(Console.NO_INPUT, to, to, Map.of(), Path.of(""));
-        return new Report(console, false).actionFailed(failure).code();
-      };
-
   private final PrintStream out;
   private boolean isAfterCommand;
 
@@ -39,7 +28,7 @@ public final class StoryText {
 
   public void heading(String text) {
     endCommands();
-    out.println(Report.oneLine(text));
+    out.println(Problem.oneLine(text));
     out.println("=".repeat(Math.min(COLUMNS, text.length())) + "\n");
   }
 
@@ -53,7 +42,7 @@ public final class StoryText {
   public void item(String mark, String text) {
     endCommands();
     StringBuilder line = new StringBuilder(mark);
-    for (String word : Report.oneLine(text).split(" +", -1)) {
+    for (String word : Problem.oneLine(text).split(" +", -1)) {
       if (line.length() > mark.length() && line.length() + word.length() >= COLUMNS) {
         out.println(line);
         line = new StringBuilder(" ".repeat(mark.length()));
@@ -68,7 +57,7 @@ public final class StoryText {
     switch (step) {
       case Story.Says(_, String text) -> paragraph(text);
       case Story.Runs command -> {
-        out.println("  > " + Report.oneLine(command.line()));
+        out.println("  > " + Problem.oneLine(command.line()));
         output(outputToShow(command));
       }
       case Story.Asks _, Story.Reveals _ -> {}
@@ -84,7 +73,7 @@ public final class StoryText {
 
   /// Prints the output of a command.
   public void output(String output) {
-    output.lines().forEach(line -> out.println("    " + Report.oneLine(line)));
+    output.lines().forEach(line -> out.println("    " + Problem.oneLine(line)));
     isAfterCommand = true;
   }
 

@@ -1,6 +1,7 @@
 package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.node.CommandEnvelope;
@@ -86,7 +87,7 @@ public record RestoreNotes(RestoreOptions options, AccessTable access) {
   }
 
   private static String describe(AccessToken token) {
-    String name = Report.oneLine(token.name());
+    String name = Problem.oneLine(token.name());
     return "%s  %s  %s".formatted(token.id(), String.join(",", token.roles()), name).strip();
   }
 

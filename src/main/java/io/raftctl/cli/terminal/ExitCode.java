@@ -1,6 +1,5 @@
 package io.raftctl.cli.terminal;
 
-import io.raftctl.api.ErrorCode;
 import java.util.Arrays;
 
 /// The exit codes. Scripts rely on them, so they are never renumbered.
@@ -33,16 +32,5 @@ public enum ExitCode {
   /// The exit code with this number; FAILED if there is none.
   public static ExitCode of(int code) {
     return Arrays.stream(values()).filter(it -> it.code == code).findFirst().orElse(FAILED);
-  }
-
-  static ExitCode of(ErrorCode problem) {
-    return switch (problem) {
-      case NEGATIVE -> NEGATIVE;
-      case USAGE, INVALID, NOT_FOUND, TOO_LARGE -> USAGE;
-      case DENIED -> DENIED;
-      case UNAVAILABLE, NOT_LEADER, CANCELLED, EXPIRED -> UNAVAILABLE;
-      case INDETERMINATE -> INDETERMINATE;
-      case FAILED -> FAILED;
-    };
   }
 }

@@ -48,7 +48,7 @@ public record Report(Console console, boolean json) {
 
   public ExitCode fail(Problem problem) {
     say(problem.code().text(), problem.message(), problem.hint(), problem.requestId());
-    return ExitCode.of(problem.code());
+    return ExitCode.of(problem.code().exitCode);
   }
 
   /// The command line is wrong.
@@ -82,7 +82,7 @@ public record Report(Console console, boolean json) {
     console.out().flush(); // So that on a terminal the error comes after the data before it.
     if (!json) {
       String text = hint.isEmpty() ? message : message + "; " + hint;
-      console.err().append("raftctl: ").append(oneLine(text)).append('\n').flush();
+      console.err().append("raftctl: ").append(Problem.oneLine(text)).append('\n').flush();
       return;
     }
     JsonObject error = JsonData.of("code", code).and("message", message).and("hint", hint);
@@ -90,17 +90,5 @@ public record Report(Console console, boolean json) {
       error.put("requestId", request.toString());
     }
     console.err().append(JsonWriter.string(error)).append('\n').flush();
-  }
-
-  /// Replaces control characters, so that text from another program stays one line and moves no
-  /// cursor.
-  public static String oneLine(String text) {
-    StringBuilder line = new StringBuilder(text);
-    for (int i = 0; i < line.length(); i++) {
-      if (Character.isISOControl(line.charAt(i))) {
-        line.setCharAt(i, ' ');
-      }
-    }
-    return line.toString();
   }
 }

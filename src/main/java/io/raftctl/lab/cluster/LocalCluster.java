@@ -13,7 +13,7 @@ import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
-import io.raftctl.lab.cluster.observed.ClusterWatch;
+import io.raftctl.lab.cluster.observed.ClusterObserver;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
 import io.raftctl.lab.cluster.process.NodeProgram;
@@ -56,7 +56,7 @@ public final class LocalCluster implements AutoCloseable {
   private final NodeProgram program;
   private final boolean supervising;
   private final NodeProbe near;
-  private final ClusterWatch watch;
+  private final ClusterObserver watch;
   private final ClusterLinks links;
   private final ListedNodes listed;
   private final ClusterMembers members;
@@ -78,7 +78,7 @@ public final class LocalCluster implements AutoCloseable {
     this.program = program;
     this.supervising = supervising;
     this.near = new NodeProbe(Duration.ofSeconds(1), credentials);
-    this.watch = new ClusterWatch(near);
+    this.watch = new ClusterObserver(near);
     this.links = new ClusterLinks(this);
     boolean detached = description.detached();
     this.listed =

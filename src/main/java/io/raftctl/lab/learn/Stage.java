@@ -2,6 +2,8 @@ package io.raftctl.lab.learn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Problem;
 import io.raftctl.lab.scenario.ScenarioCluster;
 import io.raftctl.lab.script.Expectation;
 import io.raftctl.lab.script.Interpreter;
@@ -48,9 +50,9 @@ final class Stage {
   private final Interpreter interpreter;
   private @Nullable Ran last;
 
-  Stage(Failures failures, RunObservers observers, InjectedBug injectedBug) {
+  Stage(RunObservers observers, InjectedBug injectedBug) {
     cluster = new ScenarioCluster(observers, injectedBug);
-    interpreter = new Interpreter(cluster, failure -> failures.report(failure, out), out);
+    interpreter = new Interpreter(cluster, this::report, out);
   }
 
   Ran run(String line) {
@@ -94,5 +96,12 @@ final class Stage {
     } catch (IOException e) {
       throw new AssertionError("the script is in memory", e);
     }
+  }
+
+  /// Reports the failure of a line as the command line does, because expectations refer to its
+  /// words and exit codes.
+  private int report(ClusterException failure) {
+    out.append("raftctl: ").append(Problem.oneLine(failure.problem().line())).append('\n').flush();
+    return failure.problem().code().exitCode;
   }
 }

@@ -55,11 +55,7 @@ public record Story(
   /// @param hasEvents whether to record the events
   /// @param trace gets a line for each event of the simulation; may be null
   public static Story play(
-      Lesson lesson,
-      @Nullable Rule without,
-      Failures failures,
-      boolean hasEvents,
-      @Nullable Consumer<String> trace) {
-    return new Storyteller(lesson, without, failures, hasEvents, trace).play();
+      Lesson lesson, @Nullable Rule without, boolean hasEvents, @Nullable Consumer<String> trace) {
+    return new Storyteller(lesson, without, hasEvents, trace).play();
   }
 }

@@ -41,17 +41,13 @@ final class Storyteller {
   private int sharedSteps = -1;
 
   Storyteller(
-      Lesson lesson,
-      @Nullable Rule without,
-      Failures failures,
-      boolean hasEvents,
-      @Nullable Consumer<String> trace) {
+      Lesson lesson, @Nullable Rule without, boolean hasEvents, @Nullable Consumer<String> trace) {
     this.lesson = lesson;
     this.without = without;
     RunEvents recorded = new RunEvents(hasEvents ? new RepetitionFilter(events::add) : null);
     InjectedBug bug =
         without == null ? InjectedBug.NONE : InjectedBug.without(without, found -> harm = found);
-    stage = new Stage(failures, RunObservers.of(trace, recorded), bug);
+    stage = new Stage(RunObservers.of(trace, recorded), bug);
     String script =
         without == null ? lesson.script() : lesson.script().replaceAll("(?m)^[ \t]*expect .*$", "");
     written = script.lines().toList();

@@ -21,7 +21,6 @@ public final class TaskAttempt {
 
   private final Lesson lesson;
   private final Task task;
-  private final Failures failures;
   private final List<String> lines = new ArrayList<>();
   private Stage cluster;
 
@@ -29,15 +28,14 @@ public final class TaskAttempt {
   private int reached;
 
   /// @throws ClusterException if the cluster cannot be prepared
-  public TaskAttempt(Lesson lesson, Task task, Failures failures) {
+  public TaskAttempt(Lesson lesson, Task task) {
     this.lesson = lesson;
     this.task = task;
-    this.failures = failures;
     this.cluster = prepared();
   }
 
   private Stage prepared() {
-    Stage fresh = new Stage(failures, RunObservers.none(), InjectedBug.NONE);
+    Stage fresh = new Stage(RunObservers.none(), InjectedBug.NONE);
     LineNumberReader setup = new LineNumberReader(new StringReader(task.setup()));
     Story.Failure failure =
         fresh.runScript(setup, lesson.source(), line -> fresh.run(line).result(), _ -> {});

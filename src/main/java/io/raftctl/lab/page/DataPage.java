@@ -2,11 +2,10 @@ package io.raftctl.lab.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.security.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -89,12 +88,8 @@ public final class DataPage {
 
   /// The hash of a style or a script, as a policy names it.
   private static String hash(String text) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-      return "sha256-" + Base64.getEncoder().encodeToString(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new LinkageError("every Java has SHA-256", e);
-    }
+    byte[] digest = Tokens.sha256().digest(text.getBytes(UTF_8));
+    return "sha256-" + Base64.getEncoder().encodeToString(digest);
   }
 
   /// JSON for a script element. Without "<" it cannot end that element.

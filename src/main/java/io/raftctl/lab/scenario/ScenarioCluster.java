@@ -16,6 +16,7 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.raft.NodeId;
+import io.raftctl.raft.log.CommitConflict;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.role.NodeRole;
 import java.time.Duration;
@@ -124,10 +125,8 @@ public final class ScenarioCluster implements Cluster {
     } catch (RuntimeException | AssertionError e) {
       broken = true;
       if (hasDeviated()) {
-        // The core halts by an assertion, so only its message tells the cause.
-        boolean isAboutCommit = String.valueOf(e.getMessage()).contains("committed");
         throw ClusterException.negative(
-            isAboutCommit
+            e.getCause() instanceof CommitConflict
                 ? "the run ends here: a node halts, because the leader contradicts its committed"
                     + " entries"
                 : "the run ends here: a node halts, because its state has become impossible",

@@ -17,7 +17,7 @@ import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.RandomSources;
-import io.raftctl.lab.simulation.world.HarmWatch;
+import io.raftctl.lab.simulation.world.HarmFinder;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
@@ -77,7 +77,7 @@ public final class ScriptedWorld {
 
   /// Whether a node has taken a step that the missing rule forbids.
   public boolean hasDeviated() {
-    HarmWatch harms = cluster.injectedBug().harms();
+    HarmFinder harms = cluster.injectedBug().harms();
     return harms != null && harms.hasDeviated();
   }
 

@@ -11,7 +11,7 @@ import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.NodeClient;
 import io.raftctl.lab.cluster.MachineFaultsClient;
-import io.raftctl.lab.cluster.observed.ClusterWatch;
+import io.raftctl.lab.cluster.observed.ClusterObserver;
 import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.process.Polling;
 import io.raftctl.security.ClientCredentials;
@@ -27,7 +27,10 @@ import java.util.TreeMap;
 ///
 /// @param addresses the nodes' client addresses by id
 record RemoteCluster(
-    Members members, SortedMap<String, String> addresses, NodeProbe probe, ClusterWatch observer) {
+    Members members,
+    SortedMap<String, String> addresses,
+    NodeProbe probe,
+    ClusterObserver observer) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// Finds all members. An address from the user replaces the address that the cluster has for the
@@ -59,7 +62,7 @@ record RemoteCluster(
       Optional<String> id = probe.status(address).map(NodeReport::id);
       id.filter(it -> members.member(it).isPresent()).ifPresent(it -> addresses.put(it, address));
     }
-    return new RemoteCluster(members, addresses, probe, new ClusterWatch(probe));
+    return new RemoteCluster(members, addresses, probe, new ClusterObserver(probe));
   }
 
   ClientCredentials credentials() {

@@ -9,7 +9,7 @@
 /// ```
 ///
 /// [io.raftctl.node.reply.ReplyMark] is the entry in the log, [io.raftctl.node.reply.ReplyMarks]
-/// derives from these entries which replies count, and [io.raftctl.node.reply.ReplyWatch] decides
+/// derives from these entries which replies count, and [io.raftctl.node.reply.ReplyGate] decides
 /// what a node does.
 ///
 /// **A reply that was passed on is never revoked.** Entry `n` can only be skipped after a `SLOW n`

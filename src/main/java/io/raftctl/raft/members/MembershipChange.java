@@ -25,11 +25,6 @@ public record MembershipChange(
     addresses = new TreeMap<>(addresses);
   }
 
-  /// A change without joining learners and new addresses.
-  public MembershipChange(SortedSet<NodeId> voters, SortedSet<NodeId> learners) {
-    this(voters, learners, new TreeSet<>(), new TreeMap<>());
-  }
-
   /// Turns a learner that has caught up into a voter.
   public static MembershipChange promotion(Configuration before, NodeId learner) {
     TreeSet<NodeId> voters = new TreeSet<>(before.voters());

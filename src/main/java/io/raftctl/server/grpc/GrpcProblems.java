@@ -36,11 +36,12 @@ public final class GrpcProblems {
     Refusal refusal = problem.refusal();
     if (refusal != null && entrance != Entrance.RAFTCTL) {
       boolean hasNewCode = isRecent && refusal == Refusal.NOT_FOR_LEARNERS;
-      Status.Code code = hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal);
+      Status.Code code = hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal.status());
       return NodeRefusal.refusal(
           code.toStatus().withDescription(ETCD_PREFIX + problem.problem().etcdText()), ETCD);
     }
-    Status status = code(problem.code()).toStatus().withDescription(problem.problem().line());
+    Status status =
+        code(problem.code().grpcStatus).toStatus().withDescription(problem.problem().line());
     return NodeRefusal.refusal(status, problem.code().text(), problem.hint(), problem.kind());
   }
 
@@ -59,7 +60,7 @@ public final class GrpcProblems {
   /// A refusal as etcd writes it into the reply that cancels a watch.
   public static String cancelReason(Refusal refusal) {
     return "rpc error: code = %s desc = %s%s"
-        .formatted(label(code(refusal)), ETCD_PREFIX, refusal.text());
+        .formatted(label(code(refusal.status())), ETCD_PREFIX, refusal.text());
   }
 
   /// Reads the refusal of another node ([NodeRefusal#is]).
@@ -85,22 +86,7 @@ public final class GrpcProblems {
         NodeRefusal.kind(error));
   }
 
-  private static Status.Code code(ErrorCode code) {
-    return switch (code) {
-      case INVALID, USAGE -> Status.Code.INVALID_ARGUMENT;
-      case DENIED -> Status.Code.PERMISSION_DENIED;
-      case NOT_FOUND -> Status.Code.NOT_FOUND;
-      case CANCELLED, NEGATIVE -> Status.Code.ABORTED;
-      case EXPIRED -> Status.Code.OUT_OF_RANGE;
-      case TOO_LARGE -> Status.Code.RESOURCE_EXHAUSTED;
-      case NOT_LEADER -> Status.Code.FAILED_PRECONDITION;
-      case UNAVAILABLE -> Status.Code.UNAVAILABLE;
-      case INDETERMINATE -> Status.Code.UNKNOWN;
-      case FAILED -> Status.Code.INTERNAL;
-    };
-  }
-
-  private static Status.Code code(Refusal refusal) {
-    return Status.Code.valueOf(refusal.status().name());
+  private static Status.Code code(Refusal.Status status) {
+    return Status.Code.valueOf(status.name());
   }
 }

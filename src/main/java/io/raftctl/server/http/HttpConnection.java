@@ -25,8 +25,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.raftctl.api.Problem;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.server.connection.PieceSender;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.RequestMemory;
@@ -125,7 +127,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (sender.hasStalled(false)) {
       ctx.close();
     } else if (step == Step.READING && connection.isInTheWay(receivedSecond)) {
-      refuse(Routes.Refusal.BUSY, true);
+      refuse(HttpProblems.BUSY, true);
     }
   }
 
@@ -158,7 +160,7 @@ final class HttpConnection extends ChannelDuplexHandler {
       } else if (((HttpObject) message).decoderResult().isFailure()) {
         // Netty refuses some encodings by itself.
         boolean encoded = message instanceof HttpRequest request && isEncoded(request);
-        refuse(encoded ? Routes.Refusal.ENCODED : Routes.Refusal.MALFORMED, false);
+        refuse(encoded ? HttpProblems.ENCODED : HttpProblems.MALFORMED, false);
       } else if (message instanceof HttpRequest request) {
         begin(request);
       } else if (message instanceof HttpContent content) {
@@ -177,11 +179,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     connection.setBusy(true);
     boolean restFollows = !HttpUtil.is100ContinueExpected(request);
     if (request.protocolVersion().majorVersion() != 1) {
-      refuse(Routes.Refusal.MALFORMED, false);
+      refuse(HttpProblems.MALFORMED, false);
     } else if (isEncoded(request)) {
-      refuse(Routes.Refusal.ENCODED, false);
+      refuse(HttpProblems.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(Routes.Refusal.TOO_LARGE, restFollows);
+      refuse(new RequestException(Problem.tooLarge(routes.commandBytesMax())), restFollows);
     } else {
       admit(request, restFollows);
     }
@@ -197,7 +199,7 @@ final class HttpConnection extends ChannelDuplexHandler {
               RequestClient.of(ctx.channel(), request.headers()),
               action -> ctx.executor().execute(() -> watch(action)));
     } catch (IllegalArgumentException badEscapes) {
-      refuse(Routes.Refusal.MALFORMED, restFollows);
+      refuse(HttpProblems.MALFORMED, restFollows);
       return;
     }
     long length = HttpUtil.getContentLength(request, 0L);
@@ -206,7 +208,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     if (denied != null) {
       refuse(denied, restFollows);
     } else if (!makeRoom(length)) {
-      refuse(Routes.Refusal.BUSY, restFollows);
+      refuse(HttpProblems.BUSY, restFollows);
     } else if (!restFollows) {
       ctx.writeAndFlush(
           new DefaultFullHttpResponse(
@@ -253,9 +255,9 @@ final class HttpConnection extends ChannelDuplexHandler {
     int count = bytes.readableBytes();
     boolean isLast = content instanceof LastHttpContent;
     if (bodyBytes + count > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(Routes.Refusal.TOO_LARGE, !isLast);
+      refuse(new RequestException(Problem.tooLarge(routes.commandBytesMax())), !isLast);
     } else if (!makeRoom(bodyBytes + count)) {
-      refuse(Routes.Refusal.BUSY, !isLast);
+      refuse(HttpProblems.BUSY, !isLast);
     } else {
       bytes.readBytes(body, bodyBytes, count);
       bodyBytes += count;
@@ -315,7 +317,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     } else {
       stream.close();
       disconnected.run();
-      answer(routes.refusal(Routes.Refusal.BUSY));
+      answer(routes.refusal(HttpProblems.BUSY));
     }
   }
 
@@ -403,7 +405,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   /// Answers without handling the request, and reads no more requests from this connection.
   ///
   /// @param restFollows whether the client still sends the rest of the request, up to a known end
-  private void refuse(Routes.Refusal refusal, boolean restFollows) {
+  private void refuse(RequestException refusal, boolean restFollows) {
     refuse(routes.refusal(refusal), restFollows);
   }
 

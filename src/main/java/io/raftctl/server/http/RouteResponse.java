@@ -56,10 +56,9 @@ public record RouteResponse(
   /// A long response that is encoded while it is sent. It waits until the node has memory for it.
   ///
   /// @param keptBytes the memory that the stream needs beside its buffers
-  public static RouteResponse inPieces(
-      int status, String contentType, long keptBytes, Stream stream) {
+  public static RouteResponse inPieces(String contentType, long keptBytes, Stream stream) {
     Memory memory = new Memory(Share.READS, keptBytes);
-    return new RouteResponse(status, contentType, new byte[0], Map.of(), stream, memory);
+    return new RouteResponse(200, contentType, new byte[0], Map.of(), stream, memory);
   }
 
   /// The same response with one more header.

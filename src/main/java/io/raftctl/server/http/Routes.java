@@ -1,6 +1,7 @@
 package io.raftctl.server.http;
 
 import io.raftctl.api.CommandSize;
+import io.raftctl.service.RequestException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +24,7 @@ public interface Routes {
   }
 
   /// The answer to a request that was not read completely.
-  RouteResponse refusal(Refusal refusal);
-
-  /// The reason why a request was not read completely.
-  enum Refusal {
-    /// The request is not HTTP/1, its head is too large, or its URL cannot be decoded.
-    MALFORMED,
-    /// The transfer encoding of the body is unknown, and so is the end of the body.
-    ENCODED,
-    /// The body is larger than any legal one.
-    TOO_LARGE,
-    /// The limit of memory for request bodies is reached.
-    BUSY
+  default RouteResponse refusal(RequestException reason) {
+    return HttpProblems.json(reason);
   }
 }

@@ -6,6 +6,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +34,7 @@ public final class LiveEvents {
   }
 
   /// The events for one reader. `READERS_MAX` limits the streams that have not ended.
-  public final class Stream {
+  public final class Stream implements RouteResponse.Stream {
     private final Writer writer;
 
     private Stream(Writer writer) {
@@ -41,6 +42,7 @@ public final class LiveEvents {
     }
 
     /// Writes Server-Sent Events until the end, or until the reader closes the connection.
+    @Override
     public void writeTo(OutputStream target) throws IOException {
       try {
         writer.writeTo(target);
@@ -52,6 +54,7 @@ public final class LiveEvents {
     }
 
     /// Ends the events without writing them.
+    @Override
     public void close() {
       readers.decrementAndGet();
     }

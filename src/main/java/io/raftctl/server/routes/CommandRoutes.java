@@ -152,7 +152,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
         .thenApply(
             state ->
                 RouteResponse.inPieces(
-                    200, "application/octet-stream", 400 << 10, to -> write(state, to)));
+                    "application/octet-stream", 400 << 10, to -> write(state, to)));
   }
 
   private void write(AppliedState state, OutputStream target) throws IOException {

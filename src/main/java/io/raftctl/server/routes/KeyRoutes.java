@@ -43,7 +43,7 @@ public record KeyRoutes(StoreService store) {
     Request read = Request.Range.of(key.isEmpty() ? KeyRange.from(key.with(0)) : keys);
     List<KeyValue> found = execute(caller, read, Result.Range.class).pairs();
     if (isPrefix) {
-      return RouteResponse.inPieces(200, "application/x-ndjson", 0, target -> write(found, target))
+      return RouteResponse.inPieces("application/x-ndjson", 0, target -> write(found, target))
           .whileAllowed(check);
     }
     if (found.isEmpty()) {

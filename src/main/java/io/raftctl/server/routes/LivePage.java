@@ -7,8 +7,6 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.live.EventRequest;
 import io.raftctl.server.live.LiveEvents;
 import io.raftctl.service.RequestException;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,19 +41,6 @@ public record LivePage(Supplier<String> html, LiveEvents events) {
             Boolean.TRUE.equals(request.flag("record")) ? Purpose.RECORD : Purpose.VIEW);
     LiveEvents.Stream stream =
         node == null ? events.cluster(wanted) : events.node(new NodeId(node), wanted);
-    return RouteResponse.streamed(
-        200,
-        "text/event-stream",
-        new RouteResponse.Stream() {
-          @Override
-          public void writeTo(OutputStream target) throws IOException {
-            stream.writeTo(target);
-          }
-
-          @Override
-          public void close() {
-            stream.close();
-          }
-        });
+    return RouteResponse.streamed(200, "text/event-stream", stream);
   }
 }

@@ -66,6 +66,6 @@ public record Login(
 
   private RouteResponse form(RequestException refusal, String text) {
     byte[] html = formHtml.apply(text).getBytes(UTF_8);
-    return new RouteResponse(HttpProblems.status(refusal.code()), RouteResponse.HTML, html);
+    return new RouteResponse(refusal.code().httpStatus, RouteResponse.HTML, html);
   }
 }

@@ -41,7 +41,6 @@ final class ReplyBody {
     }
     int at = around.lastIndexOf(REPLY) + REPLY.length() - 1;
     return RouteResponse.inPieces(
-        200,
         "application/json",
         2L * SHORT_CHARS_MAX,
         target -> {

@@ -169,7 +169,7 @@ public final class Router implements Routes {
   }
 
   @Override
-  public RouteResponse refusal(Refusal refusal) {
-    return problem(unknown, HttpProblems.of(refusal, commandBytesMax));
+  public RouteResponse refusal(RequestException refusal) {
+    return problem(unknown, refusal);
   }
 }

@@ -3,7 +3,6 @@ package io.raftctl.storage.offline;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
-import io.raftctl.raft.NodeId;
 import io.raftctl.raft.log.DamagedEntry;
 import io.raftctl.raft.log.TermRuns;
 import io.raftctl.raft.members.ConfigurationFormat;
@@ -13,7 +12,6 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.DataDirectory.Identity;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
-import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.log.SegmentedLog;
@@ -256,13 +254,6 @@ public final class Survivor implements Closeable {
             copyLog(copy);
           }
         });
-  }
-
-  /// The same for a cluster that continues with exactly the state of the survivor.
-  public void recoverInto(
-      Disk target, String cluster, NodeId node, long incarnation, LogOptions options)
-      throws IOException {
-    recoverInto(new Restore(target, cluster, node, incarnation, RestoreOptions.NONE), options);
   }
 
   @Override

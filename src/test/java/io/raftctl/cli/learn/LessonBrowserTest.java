@@ -3,7 +3,6 @@ package io.raftctl.cli.learn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.cli.Shell;
-import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
@@ -118,7 +117,7 @@ class LessonBrowserTest {
     assertThat(browser.driver().findElements(By.tagName("a"))).hasSameSizeAs(Course.NAMES);
     click(Course.lesson(Course.NAMES.getFirst()).title());
     for (String name : Course.NAMES) {
-      PlayedLesson played = PlayedLesson.of(Course.lesson(name), StoryText.FAILURES, false);
+      PlayedLesson played = PlayedLesson.of(Course.lesson(name), false);
       int number = Course.NAMES.indexOf(name);
       play(played, number % 2 == 0);
       if (number < Depth.count(1, Course.NAMES.size())) {

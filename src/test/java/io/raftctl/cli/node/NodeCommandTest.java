@@ -55,13 +55,18 @@ class NodeCommandTest {
   @Test
   void hintOfTheClusterReplacesTheUsualAdvice() {
     NodeId node = new NodeId("4");
-    assertThat(ForegroundNode.refusal(node, "it was removed", "do this"))
+    assertThat(
+            ForegroundNode.refusal(
+                node, new Problem(ErrorCode.DENIED, "it was removed", ""), "do this"))
         .isEqualTo(
             new Problem(
                 ErrorCode.DENIED,
                 "node 4 does not belong to the cluster: it was removed",
                 "do this"));
-    assertThat(ForegroundNode.refusal(node, "nobody reaches it; do that", "do this").hint())
+    assertThat(
+            ForegroundNode.refusal(
+                    node, new Problem(ErrorCode.DENIED, "nobody reaches it", "do that"), "do this")
+                .hint())
         .isEqualTo("do that");
   }
 

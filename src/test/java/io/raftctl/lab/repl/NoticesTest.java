@@ -60,6 +60,7 @@ class NoticesTest {
   }
 
   private static NodeReport node(String id, String role, String leader, long term) {
-    return new NodeReport(id, NodeRole.of(role), term, leader, 1, 1, 1, 1, false, Set.of());
+    return new NodeReport(
+        id, NodeRole.of(role), term, leader, 1, 1, 1, 1, false, Set.of(), NodeReport.Details.NONE);
   }
 }

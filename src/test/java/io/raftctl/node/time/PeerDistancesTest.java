@@ -30,7 +30,8 @@ class PeerDistancesTest {
               5,
               RaftConfig.Features.DEFAULT,
               RaftConfig.Limits.DEFAULT,
-              FormatVersion.NEWEST),
+              FormatVersion.NEWEST,
+              null),
           Duration.ofMillis(15),
           log::add);
 

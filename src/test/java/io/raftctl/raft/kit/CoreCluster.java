@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -238,7 +239,9 @@ public final class CoreCluster {
   /// Requests such a change, without the round of heartbeats.
   public long requestChange(int node, String voters, String learners) {
     return requestChange(
-        node, new MembershipChange(Shorthand.nodes(voters), Shorthand.nodes(learners)));
+        node,
+        new MembershipChange(
+            Shorthand.nodes(voters), Shorthand.nodes(learners), new TreeSet<>(), new TreeMap<>()));
   }
 
   /// Requests learners that get a vote once they have caught up.

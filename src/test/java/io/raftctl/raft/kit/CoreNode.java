@@ -147,7 +147,8 @@ public final class CoreNode {
             config.heartbeatTicks(),
             config.features(),
             config.limits(),
-            config.formats());
+            config.formats(),
+            null);
     return new CoreNode(other, HardState.INITIAL, List.of());
   }
 
@@ -161,7 +162,17 @@ public final class CoreNode {
 
   /// Restarts the node as one of a restored cluster.
   void restore(RaftConfig.Restored start) {
-    config = config.with(start);
+    config =
+        new RaftConfig(
+            config.id(),
+            config.incarnation(),
+            config.voters(),
+            config.electionTicksMin(),
+            config.heartbeatTicks(),
+            config.features(),
+            config.limits(),
+            config.formats(),
+            start);
     restart();
   }
 
@@ -176,7 +187,8 @@ public final class CoreNode {
             config.heartbeatTicks(),
             config.features(),
             config.limits(),
-            formats);
+            formats,
+            null);
     restart();
   }
 

@@ -52,7 +52,8 @@ public final class Shorthand {
         HEARTBEAT_TICKS,
         features,
         limits,
-        FormatVersion.FIRST);
+        FormatVersion.FIRST,
+        null);
   }
 
   /// The id of an entry, written as in the output: `at(3, 2)` is `3@2`, the third entry, of term 2.

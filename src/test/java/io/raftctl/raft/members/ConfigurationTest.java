@@ -24,7 +24,7 @@ class ConfigurationTest {
   }
 
   private static MembershipChange change(SortedSet<NodeId> voters, Integer... learners) {
-    return new MembershipChange(voters, nodes(learners));
+    return new MembershipChange(voters, nodes(learners), new TreeSet<>(), new TreeMap<>());
   }
 
   private static final Configuration THREE = Configuration.of(nodes(1, 2, 3));

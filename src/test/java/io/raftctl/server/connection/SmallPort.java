@@ -14,6 +14,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.KeyValue;
 import io.raftctl.proto.etcd.PutRequest;
@@ -31,6 +32,7 @@ import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.testing.Await;
@@ -230,7 +232,7 @@ final class SmallPort implements AutoCloseable {
       switch (request.path()) {
         case "/long" -> done.accept(new RouteResponse(200, "text/plain", LONG));
         case "/pieces" ->
-            done.accept(RouteResponse.inPieces(200, "text/plain", 0, body -> body.write(LONG)));
+            done.accept(RouteResponse.inPieces("text/plain", 0, body -> body.write(LONG)));
         case "/endless" ->
             done.accept(
                 RouteResponse.streamed(
@@ -252,8 +254,8 @@ final class SmallPort implements AutoCloseable {
     }
 
     @Override
-    public RouteResponse refusal(Refusal refusal) {
-      return RouteResponse.json(refusal == Refusal.BUSY ? 503 : 400, "{}");
+    public RouteResponse refusal(RequestException refusal) {
+      return RouteResponse.json(refusal.code() == ErrorCode.UNAVAILABLE ? 503 : 400, "{}");
     }
   }
 }

@@ -121,7 +121,8 @@ class OneNodeTest {
     TreeSet<NodeId> voters = new TreeSet<>(Set.of(new NodeId("2")));
     TreeSet<NodeId> added = new TreeSet<>(Set.of(self));
     Configuration before = Configuration.of(voters);
-    one.node.members = new MembershipChange(voters, added).from(before);
+    one.node.members =
+        new MembershipChange(voters, added, new TreeSet<>(), new TreeMap<>()).from(before);
     assertThat(node.status(StatusRequest.getDefaultInstance()).getIsLearner()).isTrue();
     one.node.members = new MembershipChange(voters, added, added, new TreeMap<>()).from(before);
     assertThat(node.status(StatusRequest.getDefaultInstance()).getIsLearner()).isFalse();

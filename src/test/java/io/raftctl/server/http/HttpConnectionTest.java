@@ -27,11 +27,6 @@ class HttpConnectionTest {
     public void handle(RouteRequest request, Consumer<RouteResponse> done) {
       throw new AssertionError("no body has room");
     }
-
-    @Override
-    public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
-    }
   }
 
   @BeforeEach

@@ -7,6 +7,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcMethods;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
@@ -44,7 +45,7 @@ class PortSnifferTest {
           }
 
           @Override
-          public RouteResponse refusal(Refusal refusal) {
+          public RouteResponse refusal(RequestException refusal) {
             return RouteResponse.json(400, "{}");
           }
         };

@@ -52,11 +52,6 @@ class SlowReaderTest {
       answers++;
       done.accept(new RouteResponse(200, "text/plain", new byte[ANSWER_BYTES]));
     }
-
-    @Override
-    public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
-    }
   }
 
   @BeforeEach

@@ -35,11 +35,6 @@ class TlsConnectionsTest {
         public void handle(RouteRequest request, Consumer<RouteResponse> done) {
           done.accept(RouteResponse.json(200, "{}"));
         }
-
-        @Override
-        public RouteResponse refusal(Refusal refusal) {
-          return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
-        }
       };
 
   @TempDir private Path folder;

@@ -10,7 +10,6 @@ import io.raftctl.api.RequestId;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.page.LoginPage;
 import io.raftctl.server.http.HttpPort;
-import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
@@ -107,11 +106,6 @@ class ScriptedPageBrowserTest {
           } finally {
             readers.decrementAndGet();
           }
-        }
-
-        @Override
-        public RouteResponse refusal(Refusal refusal) {
-          return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
         }
       };
 

@@ -89,12 +89,12 @@ class RegistrationTest {
     try (TestServer leader = joinedAs("2")) {
       appendRemoval(leader);
       awaitRounds(leader);
-      assertThat(leader.server.expelled()).isNotDone();
+      assertThat(leader.server.expulsion()).isNotDone();
       assertThat(leader.log).noneMatch(line -> line.contains("cannot join"));
 
       leader.node.committedMembers = AFTER;
 
-      assertThat(leader.server.expelled())
+      assertThat(leader.server.expulsion().thenApply(it -> it.problem().line()))
           .succeedsWithin(Duration.ofSeconds(30))
           .isEqualTo(MembershipChange.refusalOfRemoved(TWO));
       assertThat(leader.server.expulsion().join().kind()).isEqualTo(RefusalKind.EXCLUDED);
@@ -108,9 +108,9 @@ class RegistrationTest {
       Await.until(
           "the request has failed",
           () ->
-              joining.server.expelled().isDone()
+              joining.server.expulsion().isDone()
                   || joining.log.stream().anyMatch(line -> line.contains("tries again")));
-      assertThat(joining.server.expelled()).isNotDone();
+      assertThat(joining.server.expulsion()).isNotDone();
 
       follower.node.committedMembers = AFTER;
       follower.node.leader = ONE;

@@ -47,7 +47,8 @@ class ClusterStatusTest {
         0,
         0,
         links.contains("all"),
-        Set.copyOf(links));
+        Set.copyOf(links),
+        NodeReport.Details.NONE);
   }
 
   private static ClusterStatus view(Set<String> silent, NodeReport... nodes) {
@@ -103,8 +104,30 @@ class ClusterStatusTest {
     ClusterStatus view =
         view(
             Set.of(),
-            new NodeReport("1", NodeRole.LEADER, 4, "1", 10, 10, 12, 4, false, Set.of()),
-            new NodeReport("2", NodeRole.FOLLOWER, 4, "1", 12, 7, 12, 4, false, Set.of()));
+            new NodeReport(
+                "1",
+                NodeRole.LEADER,
+                4,
+                "1",
+                10,
+                10,
+                12,
+                4,
+                false,
+                Set.of(),
+                NodeReport.Details.NONE),
+            new NodeReport(
+                "2",
+                NodeRole.FOLLOWER,
+                4,
+                "1",
+                12,
+                7,
+                12,
+                4,
+                false,
+                Set.of(),
+                NodeReport.Details.NONE));
     assertThat(view.nodes()).extracting(ClusterStatus.Row::lag).containsExactly(2L, 5L, 0L);
     assertThat(view.nodes().get(2).report()).isNull();
   }

@@ -19,12 +19,12 @@ import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcMethods;
-import io.raftctl.server.http.HttpProblems;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.LinkFaults;
@@ -96,12 +96,7 @@ class RenewedCertificateTest {
   private static final class NoRoutes implements Routes {
     @Override
     public void handle(RouteRequest request, Consumer<RouteResponse> done) {
-      done.accept(refusal(Refusal.MALFORMED));
-    }
-
-    @Override
-    public RouteResponse refusal(Refusal refusal) {
-      return HttpProblems.json(HttpProblems.of(refusal, commandBytesMax()));
+      done.accept(refusal(RequestException.invalid("not a request")));
     }
   }
 

@@ -1,7 +1,7 @@
 /// Observes the nodes of a cluster by asking all of them at once for their state.
 ///
 /// ```
-/// ClusterWatch -> NodeProbe -> the nodes
+/// ClusterObserver -> NodeProbe -> the nodes
 ///      |
 ///      v
 /// api.Observation: who leads, and whether the nodes agree

@@ -106,7 +106,8 @@ record ClusterSummary(
         node.last(),
         node.log().isEmpty() ? 0 : node.log().getLast().term(),
         false,
-        cutLinks);
+        cutLinks,
+        NodeReport.Details.NONE);
   }
 
   /// The size of a majority.

@@ -12,7 +12,7 @@ import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.events.Event.Conclusion;
-import io.raftctl.node.reply.ReplyWatch;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.Raft;
 import io.raftctl.statemachine.Reply;
@@ -141,7 +141,7 @@ public final class SimulatedClients {
   }
 
   void onDone(SimulatedWrite write, long index, Reply reply) {
-    if (ReplyWatch.isSkipped(reply)) {
+    if (ReplyGate.isSkipped(reply)) {
       onNeverApplied(write);
       return;
     }
@@ -156,7 +156,7 @@ public final class SimulatedClients {
 
   /// A client learns that its request ran at this index with this reply.
   void onRan(SimulatedWrite write, long index, Reply reply) {
-    if (ReplyWatch.isSkipped(reply)) {
+    if (ReplyGate.isSkipped(reply)) {
       onNeverApplied(write);
       return;
     }

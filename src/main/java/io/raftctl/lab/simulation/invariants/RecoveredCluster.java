@@ -15,8 +15,10 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.Disk;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.LogStore;
+import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.log.Inspection;
 import io.raftctl.storage.offline.Survivor;
+import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.storage.snapshot.SnapshotStore;
 import io.raftctl.store.KeyValueStore;
@@ -50,7 +52,8 @@ public record RecoveredCluster(LogOptions options) {
           disk,
           survivor.last(),
           model.lastIndex());
-      survivor.recoverInto(empty, CLUSTER, NODE, INCARNATION, options);
+      survivor.recoverInto(
+          new Restore(empty, CLUSTER, NODE, INCARNATION, RestoreOptions.NONE), options);
       base = survivor.base();
       try (LogStore log = DataDirectory.open(empty, CLUSTER, NODE, INCARNATION, options)) {
         checkHead(log, survivor);

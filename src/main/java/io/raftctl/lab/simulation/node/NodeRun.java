@@ -19,7 +19,7 @@ import io.raftctl.node.Node;
 import io.raftctl.node.NodeLoop;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.node.PendingRequests;
-import io.raftctl.node.reply.ReplyWatch;
+import io.raftctl.node.reply.ReplyGate;
 import io.raftctl.node.snapshot.NodeStorage;
 import io.raftctl.node.snapshot.Snapshots;
 import io.raftctl.node.space.MemoryGuard;
@@ -204,7 +204,8 @@ public final class NodeRun implements AutoCloseable {
         1 + electionTicks / 8,
         world.config().core().features(),
         world.config().core().limits(),
-        node.formats());
+        node.formats(),
+        null);
   }
 
   private SortedMap<NodeId, Address> settings() {
@@ -251,7 +252,7 @@ public final class NodeRun implements AutoCloseable {
   private Applier asyncApplier(
       SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
     long ticksMax = 10L * world.config().core().electionTicks();
-    ReplyWatch replies = new ReplyWatch(ticksMax, observed::discardState);
+    ReplyGate replies = new ReplyGate(ticksMax, observed::discardState);
     AsyncApplier applier =
         new AsyncApplier(
             machine,

@@ -1,6 +1,6 @@
 package io.raftctl.lab.simulation.node;
 
-import io.raftctl.lab.simulation.world.HarmWatch;
+import io.raftctl.lab.simulation.world.HarmFinder;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
@@ -24,7 +24,7 @@ final class ObservedNode extends Node {
   @Override
   public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
     InjectedBug bug = machine.world().injectedBug();
-    HarmWatch harms = bug.harms();
+    HarmFinder harms = bug.harms();
     NodeRequest sent = request;
     Consumer<? super Answer> client = done;
     if (request instanceof NodeRequest.Submit(SessionCommand command)) {

@@ -212,7 +212,8 @@ public final class SimulatedNode {
         raft.last().index(),
         raft.last().term(),
         false,
-        cutLinks);
+        cutLinks,
+        NodeReport.Details.NONE);
   }
 
   public NodeId id() {

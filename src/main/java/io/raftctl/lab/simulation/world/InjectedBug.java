@@ -25,7 +25,7 @@ public interface InjectedBug {
     return new InjectedBug() {
       @Override
       public InjectedBug in(World world) {
-        return new MissingRule(rule, world, new HarmWatch(rule, world, listener));
+        return new MissingRule(rule, world, new HarmFinder(rule, world, listener));
       }
     };
   }
@@ -36,7 +36,7 @@ public interface InjectedBug {
   }
 
   /// The checks that replace those of Raft's properties; null if these hold.
-  default @Nullable HarmWatch harms() {
+  default @Nullable HarmFinder harms() {
     return null;
   }
 

@@ -33,21 +33,21 @@ final class MissingRule implements InjectedBug {
 
   private final Rule rule;
   private final World world;
-  private final HarmWatch harms;
+  private final HarmFinder harms;
 
   /// The last entry of each candidate, and the last vote of each node.
   private final SortedMap<NodeId, EntryId> candidates = new TreeMap<>();
 
   private final SortedMap<NodeId, HardState> votes = new TreeMap<>();
 
-  MissingRule(Rule rule, World world, HarmWatch harms) {
+  MissingRule(Rule rule, World world, HarmFinder harms) {
     this.rule = rule;
     this.world = world;
     this.harms = harms;
   }
 
   @Override
-  public HarmWatch harms() {
+  public HarmFinder harms() {
     return harms;
   }
 
@@ -96,8 +96,8 @@ final class MissingRule implements InjectedBug {
               .formatted(
                   voter,
                   reply.to(),
-                  theirs.index() == 0 ? "was empty" : "ended with " + HarmWatch.name(theirs),
-                  HarmWatch.name(own)));
+                  theirs.index() == 0 ? "was empty" : "ended with " + HarmFinder.name(theirs),
+                  HarmFinder.name(own)));
     }
   }
 
@@ -217,7 +217,7 @@ final class MissingRule implements InjectedBug {
             raft(id).commitIndex() + 1,
             replicated.index(),
             "node %s, the leader of term %d, counted the copies of %s and committed it"
-                .formatted(id, term, HarmWatch.name(replicated)));
+                .formatted(id, term, HarmFinder.name(replicated)));
       }
       return rule == Rule.OWN_TERM_COMMIT;
     }

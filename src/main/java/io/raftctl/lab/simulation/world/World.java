@@ -244,7 +244,7 @@ public final class World {
   public void turned(Raft raft) {
     states.turned(raft);
     observers.events().turned(nowMicros(), raft.id());
-    HarmWatch harms = injectedBug.harms();
+    HarmFinder harms = injectedBug.harms();
     if (harms != null) {
       harms.turned(raft);
     }

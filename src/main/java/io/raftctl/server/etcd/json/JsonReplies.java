@@ -140,7 +140,6 @@ final class JsonReplies<A> implements ReplyStream<A> {
       return RouteResponse.json(200, text.toString());
     }
     return RouteResponse.inPieces(
-        200,
         "application/json",
         0,
         target -> {

@@ -2,7 +2,6 @@ package io.raftctl.lab.page.explanation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.cli.scenario.StoryText;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Story;
@@ -15,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class LessonSentencesTest {
   private static List<String> sentences(String name, boolean hasRule) throws Exception {
     Lesson lesson = Course.lesson(name);
-    Story story =
-        Story.play(lesson, hasRule ? null : lesson.rule(), StoryText.FAILURES, true, null);
+    Story story = Story.play(lesson, hasRule ? null : lesson.rule(), true, null);
     EventJson json = new EventJson();
     EventParser parser = new EventParser();
     ExplainedRun run = new ExplainedRun();

@@ -28,6 +28,7 @@ import io.raftctl.storage.LogStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -208,7 +209,9 @@ class SafetyTest {
     NodeId three = new NodeId("3");
     Configuration two = Configuration.of(List.of(ONE, TWO));
     Configuration joint =
-        new MembershipChange(new TreeSet<>(List.of(three)), new TreeSet<>()).from(two);
+        new MembershipChange(
+                new TreeSet<>(List.of(three)), new TreeSet<>(), new TreeSet<>(), new TreeMap<>())
+            .from(two);
     ObservedStore store = store(ONE);
     assertThatCode(
             () -> {
@@ -266,7 +269,8 @@ class SafetyTest {
             2,
             RaftConfig.Features.PAPER,
             RaftConfig.Limits.DEFAULT,
-            FormatVersion.NEWEST);
+            FormatVersion.NEWEST,
+            null);
     LogStore log = emptyLog(id);
     Raft raft =
         new Raft(

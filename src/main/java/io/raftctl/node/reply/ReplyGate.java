@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Time is counted in the loop's ticks. The loop passes in committed entries and the current
 /// leader; the worker asks for a decision on each reply.
-public final class ReplyWatch {
+public final class ReplyGate {
   /// After a program has crashed this often on a command, the command counts as unanswered.
   private static final int ENDS_MAX = 3;
 
@@ -82,7 +82,7 @@ public final class ReplyWatch {
   /// @param ticksMax the most ticks that a command may take; 0 for no limit
   /// @param endMachine stops the state machine, even while it runs a command; the machine loses its
   ///   state. Any thread may call `endMachine`, and it must not block
-  public ReplyWatch(long ticksMax, Runnable endMachine) {
+  public ReplyGate(long ticksMax, Runnable endMachine) {
     this.ticksMax = ticksMax;
     this.endMachine = endMachine;
   }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 ///
 /// The invariants of [Safety] would end such a run before a user could notice anything. This class
 /// checks what users notice: two leaders, lost writes, old values, and the like.
-public final class HarmWatch {
+public final class HarmFinder {
   /// A follower counts as stuck if it has needed a snapshot for this time.
   private static final long STUCK_MICROS = 1_000_000;
 
@@ -67,7 +67,7 @@ public final class HarmWatch {
   private boolean hasFound;
 
   /// @param listener gets the first harm
-  HarmWatch(Rule rule, World world, Consumer<Harm> listener) {
+  HarmFinder(Rule rule, World world, Consumer<Harm> listener) {
     this.rule = rule;
     this.world = world;
     this.listener = listener;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// The members are defined by the cluster's log, so the node with the best log is asked for them.
 /// Members that this machine did not start are observed, too, because their votes count. Any thread
 /// may call.
-public final class ClusterWatch {
+public final class ClusterObserver {
   /// The members until a node has reported them. A report counts only if it has a voter.
   private static final Members UNKNOWN = new Members("", List.of(), List.of());
 
@@ -30,7 +30,7 @@ public final class ClusterWatch {
   private record AddressedReport(String address, NodeReport report) {}
 
   /// @param probe asks the nodes that [#look] gets; [NodeProbe#far] asks all other members
-  public ClusterWatch(NodeProbe probe) {
+  public ClusterObserver(NodeProbe probe) {
     this.probe = probe;
   }
 

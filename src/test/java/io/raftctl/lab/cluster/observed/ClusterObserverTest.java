@@ -17,8 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// The members of a cluster are read from the most recent log that can be reached.
-class ClusterWatchTest {
-  private final ClusterWatch watch = new ClusterWatch(NodeProbe.far(ClientCredentials.NONE));
+class ClusterObserverTest {
+  private final ClusterObserver watch = new ClusterObserver(NodeProbe.far(ClientCredentials.NONE));
   private final List<ScriptedNode> nodes = new ArrayList<>();
   private final TreeMap<String, String> running = new TreeMap<>();
 

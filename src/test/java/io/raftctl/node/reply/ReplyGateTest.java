@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Nodes that read the same committed log, each up to its own index.
-class ReplyWatchTest {
+class ReplyGateTest {
   private static final long TICKS_MAX = 200;
   private static final Reply FIVE = Reply.ok("5");
 
@@ -31,7 +31,7 @@ class ReplyWatchTest {
 
   /// A node, and the index up to which it has read the log.
   private final class Node {
-    private final ReplyWatch watch;
+    private final ReplyGate watch;
     private int read;
     private long tick;
 
@@ -40,7 +40,7 @@ class ReplyWatchTest {
     }
 
     Node(long ticksMax) {
-      watch = new ReplyWatch(ticksMax, () -> machinesEnded++);
+      watch = new ReplyGate(ticksMax, () -> machinesEnded++);
     }
 
     /// Lets time pass and reads the entries committed by then.
@@ -67,7 +67,7 @@ class ReplyWatchTest {
 
     private void assertWaits(LogPosition at) {
       assertThatThrownBy(() -> watch.reply(at, () -> FIVE))
-          .isInstanceOf(ReplyWatch.UnsettledException.class);
+          .isInstanceOf(ReplyGate.UnsettledException.class);
     }
 
     private void assertCrashes(LogPosition at) {
@@ -168,7 +168,7 @@ class ReplyWatchTest {
                       assertThat(leader.mark(1, 20)).isEqualTo(ReplyMark.Kind.SLOW);
                       return FIVE;
                     }))
-        .isInstanceOf(ReplyWatch.UnsettledException.class);
+        .isInstanceOf(ReplyGate.UnsettledException.class);
     assertThat(leader.mark(1, 1)).isEqualTo(ReplyMark.Kind.REPLIED);
     assertThat(leader.reply(at)).isEqualTo(FIVE);
   }
@@ -326,12 +326,12 @@ class ReplyWatchTest {
                           new EntryId(2, 9), new SessionTable(SessionLimits.DEFAULT), true);
                       return FIVE;
                     }))
-        .isInstanceOf(ReplyWatch.UnsettledException.class);
+        .isInstanceOf(ReplyGate.UnsettledException.class);
   }
 
   @Test
   void leaderProposesNoMarksWhileAMemberDoesNotKnowThem() {
-    ReplyWatch watch = new ReplyWatch(100, () -> {});
+    ReplyGate watch = new ReplyGate(100, () -> {});
     for (int tick = 1; tick < 1000; tick++) {
       watch.turn(1, false, tick, List.of());
       assertThat(watch.due()).isNull();
