@@ -55,6 +55,7 @@ public final class RunningNode implements AutoCloseable {
   private final LeaseClock leaseClock;
   private final PeerDistances distances;
   private final Transport transport;
+  private final long incarnation;
   private final long tickNanos;
   private final NodeLoop loop;
   private final SyncThread syncThread;
@@ -70,7 +71,12 @@ public final class RunningNode implements AutoCloseable {
   private final TurnThreads threads;
   private final Node.Parts parts;
 
-  private RunningNode(
+  /// Prepares a node with the state that `storage` recovers.
+  ///
+  /// @param storage closed with the node
+  /// @param machine closed with the node
+  /// @param tick the unit of the times in `config`, by the node's clock
+  public RunningNode(
       Node node,
       RaftConfig config,
       NodeStorage storage,
@@ -79,6 +85,7 @@ public final class RunningNode implements AutoCloseable {
       Duration tick,
       RandomGenerator random,
       NodeListener listener) {
+    this.incarnation = config.incarnation();
     this.tickNanos = tick.toNanos();
     this.threads = new TurnThreads("raft-" + config.id(), new Turns(), transport.socketThread());
     this.inbox = new Inbox(INBOX_BYTES_MAX, threads::arrived);
@@ -168,37 +175,22 @@ public final class RunningNode implements AutoCloseable {
             });
   }
 
-  /// Starts a node with the state that `storage` recovered.
-  ///
-  /// @param storage closed with the node
-  /// @param machine closed with the node
-  /// @param tick the unit of the times in `config`, by the node's clock
-  public static RunningNode start(
-      Node node,
-      RaftConfig config,
-      NodeStorage storage,
-      Transport transport,
-      StateMachine machine,
-      Duration tick,
-      RandomGenerator random,
-      NodeListener listener) {
-    RunningNode running =
-        new RunningNode(node, config, storage, transport, machine, tick, random, listener);
-    NodeStatus status = running.takeStatus();
-    running.notices.noticeStart(status);
+  /// Starts the threads.
+  public void start() {
+    NodeStatus status = takeStatus();
+    notices.noticeStart(status);
     for (String file : storage.snapshots().skippedDamaged()) {
       listener.log().warn(file + " is damaged and was renamed");
     }
     listener.membersChanged(status.members());
-    listener.begins(config.incarnation());
-    listener.starts(running.loop, tick, running.threads::wake);
-    node.begin(running.parts, status);
-    running.syncThread.start();
-    running.threads.start();
-    if (running.asyncApplier != null) {
-      running.applying.start(running.asyncApplier::step);
+    listener.begins(incarnation);
+    listener.starts(loop, parts.tick(), threads::wake);
+    node.begin(parts, status);
+    syncThread.start();
+    threads.start();
+    if (asyncApplier != null) {
+      applying.start(asyncApplier::step);
     }
-    return running;
   }
 
   /// Stops the node and closes the log. Commands in progress end as indeterminate.

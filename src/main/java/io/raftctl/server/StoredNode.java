@@ -61,7 +61,7 @@ record StoredNode(
               disk, settings.cluster(), settings.id(), NodeIncarnation.draw(random), options);
       SnapshotStore snapshots = SnapshotStore.open(disk, settings.cluster());
       RunningNode running =
-          RunningNode.start(
+          new RunningNode(
               node,
               raft(DataDirectory.identity(disk)),
               new NodeStorage(store, snapshots, settings.snapshotBytes()),
@@ -70,6 +70,7 @@ record StoredNode(
               settings.tick(),
               random,
               listener);
+      running.start();
       taken.accept(running::close);
     } catch (IOException e) {
       throw failed(StorageException.failed(e));

@@ -38,7 +38,7 @@ final class Layers {
 
     // The laboratory.
     DIRECT.put("lab", List.of());
-    DIRECT.put("lab.linearizability", List.of());
+    DIRECT.put("lab.linearizability", List.of("lab"));
     DIRECT.put("lab.page", List.of("node.events", "lab.linearizability"));
     DIRECT.put(
         "lab.simulation", List.of("node.events", "lab.linearizability", "service", "client.store"));

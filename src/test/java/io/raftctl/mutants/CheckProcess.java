@@ -2,6 +2,8 @@ package io.raftctl.mutants;
 
 import io.raftctl.lab.simulation.Simulation;
 import io.raftctl.lab.simulation.SimulationFailure;
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.observers.RunObservers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +69,7 @@ final class CheckProcess {
     for (long seed = 1; seed <= seeds; seed++) {
       begin("seed " + seed);
       try {
-        Simulation.run(seed);
+        Simulation.run(seed, RunOptions.NONE, RunObservers.none());
       } catch (SimulationFailure e) {
         caught("seed " + seed, reason(e));
       }

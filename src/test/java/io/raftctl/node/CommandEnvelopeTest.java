@@ -67,7 +67,7 @@ class CommandEnvelopeTest {
               assertThat(once.header()).isEqualTo(header);
               assertThat(once.command()).isEqualTo(COMMAND);
             });
-    AccessToken token = new AccessToken("ab".repeat(32), "ann", List.of("read", "write"), "p");
+    AccessToken token = new AccessToken("ab".repeat(32), "ann", List.of("read", "write"), "p", 0);
     for (AccessChange change : List.of(REVOKE, new AccessChange.CreateToken(token))) {
       SessionCommand tokens = new SessionCommand.ChangeAccess(header, change);
       assertThat(CommandEnvelope.decode(CommandEnvelope.encode(tokens))).isEqualTo(tokens);

@@ -193,7 +193,7 @@ class StoredNodeTest {
   @Test
   void restartedNodeDeniesNoTokenBeforeItHasAppliedItsLog() throws Exception {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "", 0);
     submit(new SessionCommand.Plain(new RequestId(1, 1), "put k v".getBytes(UTF_8)));
     submit(
         new SessionCommand.ChangeAccess(

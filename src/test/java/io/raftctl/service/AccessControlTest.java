@@ -35,7 +35,7 @@ class AccessControlTest {
     node = new EchoNode(new NodeId("1"));
     node.leader = new NodeId("1");
     AccessToken known =
-        new AccessToken(Tokens.hash(token), "backup", List.of("operate", "later"), "");
+        new AccessToken(Tokens.hash(token), "backup", List.of("operate", "later"), "", 0);
     node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     access = TestAccess.of(node, true);
   }

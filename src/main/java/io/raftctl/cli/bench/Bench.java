@@ -1,11 +1,11 @@
 package io.raftctl.cli.bench;
 
+import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /// The benchmarks and their options.
-enum Bench {
+enum Bench implements Named {
   LOAD(
       "--endpoints",
       "--nodes",
@@ -30,17 +30,13 @@ enum Bench {
   IDLE("--nodes", "--data", "--jvm", "--warmup", "--time"),
   COMMAND("--endpoints", "--nodes", "--data", "--jvm", "--runs");
 
-  static final List<String> NAMES = Arrays.stream(values()).map(Bench::word).toList();
+  static final List<String> NAMES = Named.words(values());
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of() is immutable.
   private final List<String> options;
 
   Bench(String... options) {
     this.options = List.of(options);
-  }
-
-  String word() {
-    return name().toLowerCase(Locale.ROOT);
   }
 
   /// Whether the option belongs to other benchmarks only.

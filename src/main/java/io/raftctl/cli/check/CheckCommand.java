@@ -6,6 +6,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.Checker;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Model;
@@ -19,7 +20,6 @@ import io.raftctl.lab.linearizability.model.Models;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -34,8 +34,10 @@ public final class CheckCommand extends Subcommand {
       syntax.option(
           "--model",
           "MODEL",
-          List.of(Models.words().split(", ")),
-          "The kind of object: " + Models.words() + " (default: the simplest that fits).");
+          Named.words(Models.values()),
+          "The kind of object: "
+              + Named.choices(Models.values())
+              + " (default: the simplest that fits).");
   private final OptionSpec initial =
       syntax.option(
           "--initial",
@@ -45,8 +47,8 @@ public final class CheckCommand extends Subcommand {
       syntax.option(
           "--format",
           "FORMAT",
-          List.of(HistoryFormat.words().split(", ")),
-          "The file's format: " + HistoryFormat.words() + " (default: detected).");
+          Named.words(HistoryFormat.values()),
+          "The file's format: " + Named.choices(HistoryFormat.values()) + " (default: detected).");
   private final OptionSpec time =
       syntax.duration("--time", "Stop after this time (default: no limit).");
   private final OptionSpec html =
@@ -160,10 +162,11 @@ public final class CheckCommand extends Subcommand {
     if (word == null) {
       return HistoryFormat.of(text);
     }
-    HistoryFormat named = HistoryFormat.named(word);
+    HistoryFormat named = Named.find(HistoryFormat.values(), word).orElse(null);
     if (named == null) {
       throw ClusterException.usage(
-          "unknown format '" + word + "'", "choose one of " + HistoryFormat.words());
+          "unknown format '" + word + "'",
+          "choose one of " + Named.choices(HistoryFormat.values()));
     }
     return named;
   }
@@ -181,7 +184,7 @@ public final class CheckCommand extends Subcommand {
             ? "write one history for each kind of object"
             : "use --model " + suitable.word();
     String word = model.getValue();
-    Models chosen = word == null ? suitable : Models.named(word);
+    Models chosen = word == null ? suitable : Named.find(Models.values(), word).orElse(null);
     if (chosen == null) {
       throw word == null
           ? ClusterException.local(
@@ -189,7 +192,7 @@ public final class CheckCommand extends Subcommand {
                   + functions.stream().map(Function::word).collect(Collectors.joining(", ")),
               advice)
           : ClusterException.usage(
-              "unknown model '" + word + "'", "choose one of " + Models.words());
+              "unknown model '" + word + "'", "choose one of " + Named.choices(Models.values()));
     }
     for (Function function : functions) {
       if (!chosen.supports(function)) {

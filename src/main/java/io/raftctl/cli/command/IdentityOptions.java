@@ -36,7 +36,9 @@ public final class IdentityOptions {
         syntax.option(
             "--token-file", "FILE", "File with an access token; - reads a line of standard input.");
     user = syntax.option("--user", "NAME", "Log in as this user.");
-    passwordFile = syntax.option("--password-file", "FILE", "File with the password; - as above.");
+    passwordFile =
+        syntax.option(
+            "--password-file", "FILE", "File with the password; - reads a line of standard input.");
   }
 
   /// The credentials of the cluster, with the token of these options if they name one.

@@ -8,6 +8,7 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Story;
 import io.raftctl.lab.page.StoryPage;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public record StoryOptions(@Nullable Path trace, @Nullable PageFile page) {
   /// Declares `--without`, whose value is a [Rule].
   public static OptionSpec without(Syntax syntax, String description) {
-    return syntax.parsed("--without", "RULE", Rule.words(), description, Rule::of);
+    return syntax.parsed("--without", "RULE", Named.words(Rule.values()), description, Rule::of);
   }
 
   /// @param without the rule that the nodes lack, or null

@@ -8,6 +8,7 @@ import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryOptions;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.Simulation;
 import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.coverage.Coverage;
@@ -62,7 +63,7 @@ public final class SimulateCommand extends Subcommand {
       syntax.parsed(
           "--nemesis",
           "NAME,...",
-          NamedFault.words(),
+          Named.words(NamedFault.values()),
           "Faults to inject into every run (default: random).",
           text -> new RunOptions(0, RunOptions.faults(text)));
   private final OptionSpec shrink =

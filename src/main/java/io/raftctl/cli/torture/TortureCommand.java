@@ -11,6 +11,7 @@ import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.benchmark.ClusterLauncher;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
@@ -78,13 +79,13 @@ public final class TortureCommand extends Subcommand {
       syntax.option(
           "--workload",
           "WORKLOAD",
-          List.of(Workload.words().split(", ")),
-          "Checked operations: " + Workload.words() + " (default: register).");
+          Named.words(Workload.values()),
+          "Checked operations: " + Named.choices(Workload.values()) + " (default: register).");
   private final OptionSpec nemesis =
       syntax.option(
           "--nemesis",
           "FAULT,...",
-          List.of(Fault.words().split(",")),
+          Named.words(Fault.values()),
           "Faults to inject (default: all that are possible).");
   private final OptionSpec rate =
       syntax.integer("--rate", "R", "Commands a second (default: 500).");

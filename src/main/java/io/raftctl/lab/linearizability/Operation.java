@@ -1,6 +1,6 @@
 package io.raftctl.lab.linearizability;
 
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// One operation of a client, with its answer.
 ///
@@ -26,7 +26,7 @@ public record Operation(
   public static final long OPEN = Long.MAX_VALUE;
 
   /// The kinds of operations.
-  public enum Function {
+  public enum Function implements Named {
     GET,
     PUT,
     CAS,
@@ -36,11 +36,6 @@ public record Operation(
     UNLOCK,
     ENQUEUE,
     DEQUEUE;
-
-    /// The function's name in histories.
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
   }
 
   /// The effect of an operation, by its answer.

@@ -12,7 +12,7 @@
 /// Read [io.raftctl.lab.linearizability.Operation] first, then
 /// [io.raftctl.lab.linearizability.search.Search].
 ///
-/// Imports no other package of raftctl.
+/// Of raftctl, it imports only [io.raftctl.lab.Named].
 @NullMarked
 package io.raftctl.lab.linearizability;
 

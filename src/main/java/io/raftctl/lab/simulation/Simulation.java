@@ -43,11 +43,6 @@ public final class Simulation {
   /// Runs a seed to its end.
   ///
   /// @throws SimulationFailure if the run violates an invariant
-  public static Report run(long seed) {
-    return run(seed, RunOptions.NONE, RunObservers.none());
-  }
-
-  /// The same with options and observers.
   public static Report run(long seed, RunOptions options, RunObservers observers) {
     return run(seed, options, observers, InjectedBug.NONE);
   }

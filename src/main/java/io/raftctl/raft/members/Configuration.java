@@ -71,28 +71,17 @@ public record Configuration(
     }
   }
 
-  /// A configuration without recorded addresses and incarnations, in which no learner is joining,
-  /// of a cluster that writes the first formats.
-  public Configuration(
-      SortedSet<NodeId> voters,
-      SortedSet<NodeId> outgoing,
-      SortedSet<NodeId> learners,
-      SortedSet<NodeId> removed) {
-    this(
-        voters,
-        outgoing,
-        learners,
-        removed,
+  /// A configuration with voters only, of a cluster that writes the first formats.
+  public static Configuration of(Collection<NodeId> voters) {
+    return new Configuration(
+        new TreeSet<>(voters),
+        new TreeSet<>(),
+        new TreeSet<>(),
+        new TreeSet<>(),
         new TreeSet<>(),
         new TreeMap<>(),
         new TreeMap<>(),
         FormatVersion.FIRST);
-  }
-
-  /// A configuration with voters only.
-  public static Configuration of(Collection<NodeId> voters) {
-    return new Configuration(
-        new TreeSet<>(voters), new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
   }
 
   private static SortedSet<NodeId> copy(SortedSet<NodeId> nodes) {

@@ -30,7 +30,7 @@ public final class RequestReports {
   /// @param type the type of a method as etcd's metrics name it, such as `unary`; empty for a route
   /// @param ended the number of requests by their status: a code of gRPC such as `NotFound`, or one
   ///   of HTTP
-  /// @param times of the requests that are no streams
+  /// @param times of the requests that are not streams
   public record Kind(
       String name, String type, LongAdder started, Map<String, LongAdder> ended, Latencies times) {
     public boolean isStream() {

@@ -131,7 +131,7 @@ record EtcdMetrics(
         });
     table.histogram(
         "grpc_server_handling_seconds",
-        "The time of calls that are no streams",
+        "The time of calls that are not streams",
         METHOD,
         all ->
             methods().stream()

@@ -154,7 +154,7 @@ public final class NodeMetrics {
     RequestReports requests = services.reports;
     table.histogram(
         "raftctl_request_duration_seconds",
-        "The time of requests that are no streams",
+        "The time of requests that are not streams",
         "kind",
         sample ->
             requests.kinds().stream()

@@ -46,10 +46,6 @@ public record AccessToken(
     }
   }
 
-  public AccessToken(String hash, String name, List<String> roles, String prefix) {
-    this(hash, name, roles, prefix, 0);
-  }
-
   public boolean hasExpired(long nowMillis) {
     return endMillis != 0 && nowMillis >= endMillis;
   }

@@ -7,6 +7,7 @@ import com.grack.nanojson.JsonParser;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Glossary;
 import io.raftctl.lab.learn.Lesson;
@@ -117,7 +118,7 @@ class LessonsTest {
           """)
   void storyPassesWithItsRuleAndDoesHarmWithoutIt(String rule, String harm, String cause)
       throws Exception {
-    String name = Course.NAMES.get(Rule.words().indexOf(rule));
+    String name = Course.NAMES.get(Named.words(Rule.values()).indexOf(rule));
     Files.writeString(folder.resolve("mine.raft"), run(List.of(), "learn", "show", name).out());
 
     Run with = run(List.of(), "scenario", "run", "mine.raft");

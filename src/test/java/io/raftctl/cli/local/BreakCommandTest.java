@@ -40,7 +40,16 @@ class BreakCommandTest {
     env.put("XDG_STATE_HOME", folder.resolve("state").toString());
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
-        new ClusterPlan("demo", directory, OptionalInt.of(3), OptionalInt.empty(), false, false)
+        new ClusterPlan(
+                "demo",
+                directory,
+                OptionalInt.of(3),
+                OptionalInt.empty(),
+                false,
+                false,
+                1,
+                false,
+                OptionalInt.empty())
             .searchingFrom(Ports.anyBase());
     cluster =
         LocalCluster.start(
@@ -140,7 +149,10 @@ class BreakCommandTest {
                 OptionalInt.of(1),
                 OptionalInt.empty(),
                 false,
-                true)
+                true,
+                1,
+                false,
+                OptionalInt.empty())
             .searchingFrom(Ports.anyBase());
     LocalCluster apart =
         LocalCluster.start(

@@ -8,6 +8,8 @@ import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.simulation.Simulation;
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.observers.RunObservers;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -40,6 +42,6 @@ class InterruptedSimulationTest {
     Report report = OutputOptions.report(console, spec);
 
     assertThatExceptionOfType(InterruptedException.class).isThrownBy(() -> command.run(report));
-    assertThat(reports).containsExactly(Simulation.run(1));
+    assertThat(reports).containsExactly(Simulation.run(1, RunOptions.NONE, RunObservers.none()));
   }
 }

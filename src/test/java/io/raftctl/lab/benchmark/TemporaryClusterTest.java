@@ -24,7 +24,15 @@ class TemporaryClusterTest {
     ClusterDirectory directory = ClusterDirectory.temporary("interrupted");
     ClusterPlan plan =
         new ClusterPlan(
-            "interrupted", directory, OptionalInt.of(1), OptionalInt.empty(), true, false);
+            "interrupted",
+            directory,
+            OptionalInt.of(1),
+            OptionalInt.empty(),
+            true,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (TemporaryCluster _ =
         new TemporaryCluster(

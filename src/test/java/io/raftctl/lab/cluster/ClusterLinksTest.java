@@ -65,7 +65,15 @@ class ClusterLinksTest {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan(
-                "demo", directory, OptionalInt.of(nodes), OptionalInt.empty(), false, detached)
+                "demo",
+                directory,
+                OptionalInt.of(nodes),
+                OptionalInt.empty(),
+                false,
+                detached,
+                1,
+                false,
+                OptionalInt.empty())
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     return LocalCluster.start(
         plan, registry(), ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);

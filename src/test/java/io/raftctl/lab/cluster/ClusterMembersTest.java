@@ -37,7 +37,10 @@ class ClusterMembersTest {
             OptionalInt.of(1),
             OptionalInt.empty(),
             false,
-            false);
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (LocalCluster cluster =
         LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE)) {

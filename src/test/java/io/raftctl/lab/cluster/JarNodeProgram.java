@@ -29,7 +29,10 @@ final class JarNodeProgram implements NodeProgram {
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,
-            false);
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("registry"));
     return LocalCluster.start(plan, registry, program, preparation);
   }

@@ -92,7 +92,16 @@ class LocalClusterTest {
   void anotherNumberOfNodesIsRefused() throws Exception {
     start(plan("demo")).close();
     ClusterPlan five =
-        new ClusterPlan("demo", at("demo"), OptionalInt.of(5), OptionalInt.empty(), false, false);
+        new ClusterPlan(
+            "demo",
+            at("demo"),
+            OptionalInt.of(5),
+            OptionalInt.empty(),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> start(five))
         .withMessageContaining("has 3 nodes, not 5");
@@ -109,7 +118,15 @@ class LocalClusterTest {
       assertThat(taken.isBound()).isTrue();
       ClusterPlan there =
           new ClusterPlan(
-              "demo", at("demo"), OptionalInt.of(1), OptionalInt.of(port), false, false);
+              "demo",
+              at("demo"),
+              OptionalInt.of(1),
+              OptionalInt.of(port),
+              false,
+              false,
+              1,
+              false,
+              OptionalInt.empty());
       assertThatExceptionOfType(ClusterException.class)
           .isThrownBy(() -> start(there))
           .withMessage("port " + port + " is in use");
@@ -136,7 +153,16 @@ class LocalClusterTest {
   }
 
   private ClusterPlan plan(String name, int port) {
-    return new ClusterPlan(name, at(name), OptionalInt.of(1), OptionalInt.of(port), false, false);
+    return new ClusterPlan(
+        name,
+        at(name),
+        OptionalInt.of(1),
+        OptionalInt.of(port),
+        false,
+        false,
+        1,
+        false,
+        OptionalInt.empty());
   }
 
   @Test
@@ -197,7 +223,16 @@ class LocalClusterTest {
     ShellNode broken = new ShellNode("echo reason; echo 1; echo 2; echo 3; exit 6");
     ClusterDirectory place = at("raftctl-broken");
     ClusterPlan plan =
-        new ClusterPlan("broken", place, OptionalInt.of(1), OptionalInt.empty(), true, false);
+        new ClusterPlan(
+            "broken",
+            place,
+            OptionalInt.of(1),
+            OptionalInt.empty(),
+            true,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     Path log = place.log("1");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> LocalCluster.start(plan, registry, broken, LocalCluster.Preparation.NONE))
@@ -244,7 +279,16 @@ class LocalClusterTest {
           return List.of("/bin/sh", "-c", "exit 1");
         };
     ClusterPlan plan =
-        new ClusterPlan("demo", at("demo"), OptionalInt.of(1), OptionalInt.empty(), true, false);
+        new ClusterPlan(
+            "demo",
+            at("demo"),
+            OptionalInt.of(1),
+            OptionalInt.empty(),
+            true,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     try (LocalCluster cluster =
         LocalCluster.start(plan, registry, beaten, LocalCluster.Preparation.NONE)) {
       assertThat(cluster.node("1").orElseThrow().address())
@@ -323,7 +367,16 @@ class LocalClusterTest {
   @Test
   void detachedClusterOutlivesItsStarterAndCanBeAttached() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
+        new ClusterPlan(
+            "apart",
+            at("apart"),
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            false,
+            true,
+            1,
+            false,
+            OptionalInt.empty());
     LocalCluster starter = start(detached);
     starter.detach();
     starter.close();
@@ -378,7 +431,16 @@ class LocalClusterTest {
     }
     assertThat(read("demo").founders()).isEqualTo(changed.founders());
     ClusterPlan three =
-        new ClusterPlan("demo", at("demo"), OptionalInt.of(3), OptionalInt.empty(), false, false);
+        new ClusterPlan(
+            "demo",
+            at("demo"),
+            OptionalInt.of(3),
+            OptionalInt.empty(),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     start(three).close();
   }
 
@@ -390,11 +452,27 @@ class LocalClusterTest {
     int base = changed.basePort().orElseThrow();
     ClusterPlan same =
         new ClusterPlan(
-            "demo", at("demo"), OptionalInt.empty(), OptionalInt.of(base), false, false);
+            "demo",
+            at("demo"),
+            OptionalInt.empty(),
+            OptionalInt.of(base),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     start(same).close();
     ClusterPlan other =
         new ClusterPlan(
-            "demo", at("demo"), OptionalInt.empty(), OptionalInt.of(base + 20), false, false);
+            "demo",
+            at("demo"),
+            OptionalInt.empty(),
+            OptionalInt.of(base + 20),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> start(other))
         .withMessage("the cluster demo cannot change its ports, because its log contains them");
@@ -439,7 +517,16 @@ class LocalClusterTest {
   @Test
   void sessionsKeepNodesAddedByOtherSessions() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
+        new ClusterPlan(
+            "apart",
+            at("apart"),
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            false,
+            true,
+            1,
+            false,
+            OptionalInt.empty());
     start(detached).detach();
     LocalCluster one = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
     LocalCluster two = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
@@ -466,7 +553,16 @@ class LocalClusterTest {
   @Test
   void nodeThatAnotherSessionHasStartedIsNotStartedAgain() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
+        new ClusterPlan(
+            "apart",
+            at("apart"),
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            false,
+            true,
+            1,
+            false,
+            OptionalInt.empty());
     start(detached).detach();
     LocalCluster one = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
     LocalCluster two = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
@@ -502,12 +598,30 @@ class LocalClusterTest {
 
   private static ClusterPlan plan(String name, Path directory) {
     ClusterDirectory place = new ClusterDirectory(directory);
-    return new ClusterPlan(name, place, OptionalInt.empty(), OptionalInt.empty(), false, false);
+    return new ClusterPlan(
+        name,
+        place,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        false,
+        false,
+        1,
+        false,
+        OptionalInt.empty());
   }
 
   private static ClusterPlan ephemeral(String name) {
     ClusterDirectory place = ClusterDirectory.temporary(name);
-    return new ClusterPlan(name, place, OptionalInt.of(1), OptionalInt.empty(), true, false);
+    return new ClusterPlan(
+        name,
+        place,
+        OptionalInt.of(1),
+        OptionalInt.empty(),
+        true,
+        false,
+        1,
+        false,
+        OptionalInt.empty());
   }
 
   private ClusterDescription read(String name) {

@@ -59,7 +59,16 @@ class SetClockTest {
     registry = new ClusterRegistry(folder.resolve("state"));
     directory = new ClusterDirectory(folder.resolve("raftctl-demo"));
     ClusterPlan plan =
-        new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), true, false);
+        new ClusterPlan(
+            "demo",
+            directory,
+            OptionalInt.of(2),
+            OptionalInt.empty(),
+            true,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     cluster = LocalCluster.start(plan, registry, NODE, LocalCluster.Preparation.NONE);
   }
 

@@ -55,7 +55,10 @@ class CompletionTest {
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
-            false);
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
     try (LocalCluster local =

@@ -65,7 +65,10 @@ class ProcessClusterTest {
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,
-            false);
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     return LocalCluster.start(
         plan, new ClusterRegistry(folder.resolve("state")), program, LocalCluster.Preparation.NONE);
   }

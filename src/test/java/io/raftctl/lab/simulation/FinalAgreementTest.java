@@ -2,6 +2,8 @@ package io.raftctl.lab.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.lab.simulation.fault.RunOptions;
+import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.testing.LongRun;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +13,7 @@ class FinalAgreementTest {
   @Test
   @LongRun
   void slowSnapshotMayTakeLongerThanAMinute() {
-    assertThat(Simulation.run(1157).simulatedMicros()).isGreaterThan(100_000_000);
+    assertThat(Simulation.run(1157, RunOptions.NONE, RunObservers.none()).simulatedMicros())
+        .isGreaterThan(100_000_000);
   }
 }

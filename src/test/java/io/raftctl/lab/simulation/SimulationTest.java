@@ -110,9 +110,11 @@ class SimulationTest {
   @Test
   void sameSeedGivesTheSameTrace() {
     for (long seed = 1; seed <= Depth.count(2, 5); seed++) {
-      assertThat(Simulation.run(seed)).isEqualTo(Simulation.run(seed));
+      assertThat(Simulation.run(seed, RunOptions.NONE, RunObservers.none()))
+          .isEqualTo(Simulation.run(seed, RunOptions.NONE, RunObservers.none()));
     }
-    assertThat(Simulation.run(1).traceHash()).isNotEqualTo(Simulation.run(2).traceHash());
+    assertThat(Simulation.run(1, RunOptions.NONE, RunObservers.none()).traceHash())
+        .isNotEqualTo(Simulation.run(2, RunOptions.NONE, RunObservers.none()).traceHash());
   }
 
   /// Injected bugs that the simulator must find.

@@ -65,7 +65,16 @@ class ExistingClusterTest {
   private LocalCluster start(ShellNode program) {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
-        new ClusterPlan("demo", directory, OptionalInt.empty(), OptionalInt.empty(), false, false);
+        new ClusterPlan(
+            "demo",
+            directory,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }

@@ -59,7 +59,7 @@ class EntryJsonTest {
 
   @Test
   void changeOfTokensNamesOnlyTheId() {
-    AccessToken token = new AccessToken("ab".repeat(32), "name", List.of("read"), "prefix");
+    AccessToken token = new AccessToken("ab".repeat(32), "name", List.of("read"), "prefix", 0);
     AccessChange create = new AccessChange.CreateToken(token);
     assertThat(json(new SessionCommand.ChangeAccess(RequestHeader.first(ID, 0), create)))
         .containsEntry("kind", "tokens")

@@ -30,7 +30,7 @@ class EntryTextTest {
   @Test
   void longEntriesAreDescribedByTheirBeginning() {
     AccessToken token =
-        new AccessToken("ab".repeat(32), "n".repeat(64), List.of("read"), "p".repeat(1000));
+        new AccessToken("ab".repeat(32), "n".repeat(64), List.of("read"), "p".repeat(1000), 0);
     assertThat(
             text(
                 new SessionCommand.ChangeAccess(

@@ -39,7 +39,7 @@ final class NodeStorageTest {
   private static final EntryId BASE = new EntryId(2, 7);
   private static final RequestId REQUEST = new RequestId(1, 1);
   private static final AccessToken TOKEN =
-      new AccessToken("ab".repeat(32), "", List.of("read"), "");
+      new AccessToken("ab".repeat(32), "", List.of("read"), "", 0);
   private static final HardState PROMISED = new HardState(3, new NodeId("2"));
   private static final Entry BEHIND = new Entry(new EntryId(3, 8), Entry.Kind.NO_OP, new byte[0]);
 

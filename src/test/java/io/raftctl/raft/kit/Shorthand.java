@@ -14,6 +14,7 @@ import io.raftctl.raft.members.NodeIncarnation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
@@ -114,7 +115,15 @@ public final class Shorthand {
   private static Entry configuration(EntryId id, String text) {
     String[] lists = text.substring(1, text.length() - 1).split("[+~-]", -1);
     Configuration members =
-        new Configuration(nodes(lists[0]), nodes(lists[1]), nodes(lists[2]), nodes(lists[3]));
+        new Configuration(
+            nodes(lists[0]),
+            nodes(lists[1]),
+            nodes(lists[2]),
+            nodes(lists[3]),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            FormatVersion.FIRST);
     return new Entry(id, Entry.Kind.CONFIGURATION, ConfigurationFormat.encode(members));
   }
 

@@ -64,7 +64,15 @@ class ConfigurationTest {
         SortedSet<NodeId> voters = draw(random);
         SortedSet<NodeId> outgoing = random.nextBoolean() ? new TreeSet<>() : draw(random);
         Configuration configuration =
-            new Configuration(voters, outgoing, new TreeSet<>(), new TreeSet<>());
+            new Configuration(
+                voters,
+                outgoing,
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                FormatVersion.FIRST);
         TreeMap<NodeId, Long> numbers = new TreeMap<>();
         configuration.members().forEach(node -> numbers.put(node, (long) random.nextInt(5)));
         long expected = 0;

@@ -33,22 +33,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The services of etcd, and that for commands, with a node and a store that the test controls.
-final class OneNode implements AutoCloseable {
+public final class OneNode implements AutoCloseable {
   private static final NodeId SELF = new NodeId("1");
 
-  final EchoNode node = new EchoNode(SELF);
+  public final EchoNode node = new EchoNode(SELF);
   final KeyValueStore store = new KeyValueStore();
-  final NodeServices services;
+  public final NodeServices services;
   final List<ServerServiceDefinition> grpc;
   final ManagedChannel channel;
   final Address address;
-  final ServedNode served;
-  final IoThread io = new IoThread("test");
+  public final ServedNode served;
+  public final IoThread io = new IoThread("test");
   final LinkFaults links = new LinkFaults(SELF);
   private final PeerAdmin peers;
   private final Server server;
 
-  OneNode() throws IOException {
+  public OneNode() throws IOException {
     this(new TreeMap<>());
   }
 

@@ -27,6 +27,7 @@ import io.raftctl.proto.etcd.WatchGrpc;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.members.MembershipChange;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.http.RequestOrigin;
@@ -97,7 +98,11 @@ class OneNodeTest {
             new TreeSet<>(Set.of(new NodeId("2"))),
             new TreeSet<>(),
             new TreeSet<>(Set.of(new NodeId("1"))),
-            new TreeSet<>());
+            new TreeSet<>(),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            FormatVersion.FIRST);
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     KVGrpc.KVBlockingStub node = KVGrpc.newBlockingStub(one.channel);
     assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isOne();
@@ -178,7 +183,7 @@ class OneNodeTest {
   @Test
   void readThatWaitsWhileItsTokenIsRevokedIsRefused() throws Exception {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "", 0);
     one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     one.node.beforeState = () -> one.node.access = AccessTable.EMPTY;
     Credentials client = new Credentials(null, token, true);
@@ -244,7 +249,7 @@ class OneNodeTest {
   /// A client with a token for reading the keys that begin with `a`.
   private Credentials readerOfA() {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "a");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "a", 0);
     one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     return new Credentials(null, token, true);
   }
@@ -370,7 +375,7 @@ class OneNodeTest {
   @Test
   void watchEndsWhenTheTokenOfItsClientIsRevoked() throws Exception {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("read"), "", 0);
     one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     String watch = "{\"create_request\":{\"key\":\"YQ==\"}}";
     Credentials client = new Credentials(null, token, true);

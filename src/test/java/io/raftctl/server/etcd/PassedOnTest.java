@@ -102,7 +102,7 @@ class PassedOnTest {
   /// A stub whose calls have a token for the keys that begin with `app/`.
   private <S extends AbstractStub<S>> S withToken(S stub) {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/", 0);
     follower.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     Metadata headers = new Metadata();
     headers.put(

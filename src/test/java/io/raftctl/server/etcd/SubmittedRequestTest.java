@@ -79,7 +79,7 @@ class SubmittedRequestTest {
   /// A client for the keys that begin with `app/`.
   private ClientGrpc.ClientBlockingV2Stub clientOfApp() {
     String token = Tokens.create();
-    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/");
+    AccessToken known = new AccessToken(Tokens.hash(token), "", List.of("write"), "app/", 0);
     one.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(known)).table();
     Metadata headers = new Metadata();
     headers.put(

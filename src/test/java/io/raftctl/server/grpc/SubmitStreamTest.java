@@ -354,7 +354,7 @@ class SubmitStreamTest {
 
   private void openWithToken() {
     String token = Tokens.create();
-    AccessToken writer = new AccessToken(Tokens.hash(token), "", List.of("write"), "");
+    AccessToken writer = new AccessToken(Tokens.hash(token), "", List.of("write"), "", 0);
     server.node.access = AccessTable.EMPTY.apply(1, new AccessChange.CreateToken(writer)).table();
     Metadata headers = new Metadata();
     headers.put(

@@ -117,7 +117,7 @@ class RouterTest {
   }
 
   private static AccessToken tokenOf(String token, String prefix) {
-    return new AccessToken(Tokens.hash(token), "", List.of("read"), prefix);
+    return new AccessToken(Tokens.hash(token), "", List.of("read"), prefix, 0);
   }
 
   private RouteResponse ask(HttpMethod method, String path, @Nullable String sent, String body) {

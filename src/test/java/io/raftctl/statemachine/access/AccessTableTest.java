@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 class AccessTableTest {
   private static AccessToken token(String hashDigits, String name) {
     return new AccessToken(
-        hashDigits + "0".repeat(64 - hashDigits.length()), name, List.of("write", "read"), "app/");
+        hashDigits + "0".repeat(64 - hashDigits.length()),
+        name,
+        List.of("write", "read"),
+        "app/",
+        0);
   }
 
   @Test
@@ -58,10 +62,10 @@ class AccessTableTest {
     String hash = "0".repeat(64);
     for (Runnable wrong :
         List.<Runnable>of(
-            () -> new AccessToken("secret", "", List.of("read"), ""),
-            () -> new AccessToken(hash, "", List.of(), ""),
-            () -> new AccessToken(hash, "x".repeat(65), List.of("read"), ""),
-            () -> new AccessToken(hash, "", List.of("read"), "x".repeat(1025)))) {
+            () -> new AccessToken("secret", "", List.of("read"), "", 0),
+            () -> new AccessToken(hash, "", List.of(), "", 0),
+            () -> new AccessToken(hash, "x".repeat(65), List.of("read"), "", 0),
+            () -> new AccessToken(hash, "", List.of("read"), "x".repeat(1025), 0))) {
       assertThatThrownBy(wrong::run).isInstanceOf(IllegalArgumentException.class);
     }
   }
@@ -73,7 +77,7 @@ class AccessTableTest {
             .apply(
                 5,
                 new AccessChange.CreateToken(
-                    new AccessToken("ab".repeat(32), "é", List.of("read"), "p")))
+                    new AccessToken("ab".repeat(32), "é", List.of("read"), "p", 0)))
             .table();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     AccessFormat.write(table, new DataOutputStream(bytes));

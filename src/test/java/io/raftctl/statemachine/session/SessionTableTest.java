@@ -70,7 +70,7 @@ class SessionTableTest {
 
   @Test
   void revokedTokenDoesNotComeBackWhileEntriesAreAppliedAgain() {
-    AccessToken token = new AccessToken("ab".repeat(32), "", List.of("read"), "");
+    AccessToken token = new AccessToken("ab".repeat(32), "", List.of("read"), "", 0);
     SessionCommand create =
         new SessionCommand.ChangeAccess(
             RequestHeader.first(id(8, 1), 0), new AccessChange.CreateToken(token));

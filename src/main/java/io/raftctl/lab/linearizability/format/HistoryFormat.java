@@ -1,13 +1,10 @@
 package io.raftctl.lab.linearizability.format;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.History;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// The formats of histories.
-public enum HistoryFormat {
+public enum HistoryFormat implements Named {
   /// One JSON object per line, each for an operation or a fault (docs/test/histories.md).
   RAFTCTL,
 
@@ -19,20 +16,6 @@ public enum HistoryFormat {
 
   /// One EDN vector or list of the maps of [#JEPSEN_EDN].
   KNOSSOS;
-
-  /// The format's name on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  public static String words() {
-    return Arrays.stream(values()).map(HistoryFormat::word).collect(Collectors.joining(", "));
-  }
-
-  /// The format with this name, or null.
-  public static @Nullable HistoryFormat named(String word) {
-    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
-  }
 
   /// Recognizes the format by the first characters that are neither spaces nor EDN comments.
   /// Jepsen's log is recognized by any of its lines.

@@ -1,18 +1,17 @@
 package io.raftctl.lab.linearizability.model;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.Model;
 import io.raftctl.lab.linearizability.Operation.Function;
 import io.raftctl.lab.linearizability.Value;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The kinds of objects that histories can have.
-public enum Models {
+public enum Models implements Named {
   /// A value with `get`, `put`, `cas` and `incr`; initially none.
   REGISTER(Function.GET, Function.PUT, Function.CAS, Function.INCR),
   /// A register that also has `append`, which extends its text.
@@ -51,20 +50,6 @@ public enum Models {
 
   public boolean supports(Function function) {
     return functions.contains(function);
-  }
-
-  /// The model's name on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
-  public static String words() {
-    return Arrays.stream(values()).map(Models::word).collect(Collectors.joining(", "));
-  }
-
-  /// The model with this name, or null.
-  public static @Nullable Models named(String word) {
-    return Arrays.stream(values()).filter(it -> it.word().equals(word)).findFirst().orElse(null);
   }
 
   /// The simplest model that has all of these functions, or null.

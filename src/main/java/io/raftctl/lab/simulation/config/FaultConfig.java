@@ -1,11 +1,11 @@
 package io.raftctl.lab.simulation.config;
 
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// The faults that may occur in a world. Some checks depend on them. A majority of the members is
 /// sure to hold the committed entries only if the members stay the same. A lease is reliable only
 /// if no clock jumps.
-public enum FaultConfig {
+public enum FaultConfig implements Named {
   /// Nodes crash and lose unsynced data.
   CRASHES,
   /// Several nodes crash one after another.
@@ -36,9 +36,4 @@ public enum FaultConfig {
   HANGING_DISKS,
   /// A node loses its disk and comes back with an empty one under its old id.
   LOST_DISKS;
-
-  /// The word for it in scripts.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
 }

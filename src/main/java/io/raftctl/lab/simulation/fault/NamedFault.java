@@ -1,11 +1,9 @@
 package io.raftctl.lab.simulation.fault;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// The faults that the user can choose.
-public enum NamedFault {
+public enum NamedFault implements Named {
   /// Links are cut, in one of the shapes of [Cut.Shape].
   PARTITION,
   /// The leader is isolated for a moment, several times.
@@ -24,14 +22,4 @@ public enum NamedFault {
   LOST_DISK,
   /// Data on a node's disk are damaged in a power loss.
   BIT_ROT;
-
-  /// The word for it on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /// The words for all faults on the command line.
-  public static List<String> words() {
-    return Arrays.stream(values()).map(NamedFault::word).toList();
-  }
 }

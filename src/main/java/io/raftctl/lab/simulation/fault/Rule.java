@@ -1,11 +1,9 @@
 package io.raftctl.lab.simulation.fault;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// A rule that a simulated cluster can run without. The constants are in the order of the lessons.
-public enum Rule {
+public enum Rule implements Named {
   PRE_VOTE(
       "thesis §9.6",
       "a node asks before it begins a term",
@@ -50,11 +48,6 @@ public enum Rule {
     this.harm = harm;
   }
 
-  /// The word for it on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
   /// Its section in the paper, or in the thesis.
   public String section() {
     return section;
@@ -70,19 +63,9 @@ public enum Rule {
     return harm;
   }
 
-  public static List<String> words() {
-    return Arrays.stream(values()).map(Rule::word).toList();
-  }
-
   /// @throws IllegalArgumentException if no rule has this word
   public static Rule of(String word) {
-    return Arrays.stream(values())
-        .filter(rule -> rule.word().equals(word))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "'%s' is not a rule; choose from %s"
-                        .formatted(word, String.join(", ", words()))));
+    String refusal = "'" + word + "' is not a rule; choose from " + Named.choices(values());
+    return Named.find(values(), word).orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 }

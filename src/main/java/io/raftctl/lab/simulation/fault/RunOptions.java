@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.fault;
 
+import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -59,7 +60,7 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
     }
     throw new IllegalArgumentException(
         "'%s' is not a nemesis; choose from %s, %s and %s"
-            .formatted(word, String.join(", ", NamedFault.words()), ALL_WORD, NONE_WORD));
+            .formatted(word, Named.choices(NamedFault.values()), ALL_WORD, NONE_WORD));
   }
 
   /// The options for a command line, with a blank before each.

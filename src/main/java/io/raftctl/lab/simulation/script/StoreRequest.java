@@ -1,10 +1,10 @@
 package io.raftctl.lab.simulation.script;
 
-import java.util.Locale;
+import io.raftctl.lab.Named;
 
 /// The kind of a simulated client's request to the store with revisions. The details, such as the
 /// keys, are derived from the number of the client and the number of the request.
-public enum StoreRequest {
+public enum StoreRequest implements Named {
   PUT,
   /// Deletes a range of keys.
   DELETE,
@@ -30,9 +30,4 @@ public enum StoreRequest {
   STREAM,
   /// Watches keys for a second, as a client of `/kv` does.
   EVENTS;
-
-  /// The word for it in a script.
-  String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
 }

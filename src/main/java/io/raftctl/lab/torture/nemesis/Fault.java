@@ -1,15 +1,14 @@
 package io.raftctl.lab.torture.nemesis;
 
+import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /// The faults that a round can inject.
 ///
 /// A new fault needs a constant here, a line in the help of `torture`, and a case in
 /// [ProcessNemesis] if it needs the processes, otherwise in [RequestNemesis].
-public enum Fault {
+public enum Fault implements Named {
   /// Kills processes and starts them again.
   KILL(Access.PROCESSES, "process killed", "processes killed"),
   /// Suspends processes for a while. Their connections stay open.
@@ -49,22 +48,12 @@ public enum Fault {
     return access == wanted;
   }
 
-  /// The fault's name on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   /// Describes a number of the fault's effects, such as "2 processes killed".
   public String effects(long number) {
     return number + " " + (number == 1 ? effect : effects);
   }
 
-  /// All names, separated by commas.
-  public static String words() {
-    return Arrays.stream(values()).map(Fault::word).collect(Collectors.joining(","));
-  }
-
-  /// Reads a list as [#words] writes it.
+  /// Reads names that are separated by commas.
   ///
   /// @throws IllegalArgumentException if a name is unknown
   public static List<Fault> parse(String words) {
@@ -76,12 +65,7 @@ public enum Fault {
     if (word.equals("block") || word.equals("replace")) {
       return word.equals("block") ? PARTITION : MEMBERSHIP;
     }
-    return Arrays.stream(values())
-        .filter(fault -> fault.word().equals(word))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown --nemesis '" + word + "'; choose from " + words().replace(",", ", ")));
+    String refusal = "unknown --nemesis '" + word + "'; choose from " + Named.choices(values());
+    return Named.find(values(), word).orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 }

@@ -1,12 +1,10 @@
 package io.raftctl.lab.torture.workload;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.model.Models;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.stream.Collectors;
 
 /// The workloads of the clients whose history is checked.
-public enum Workload {
+public enum Workload implements Named {
   /// Registers with reads, writes and compare-and-set.
   REGISTER("rw", 3, Models.REGISTER),
 
@@ -50,24 +48,9 @@ public enum Workload {
     return model;
   }
 
-  /// The workload's name on the command line.
-  public String word() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /// All names, for messages.
-  public static String words() {
-    return Arrays.stream(values()).map(Workload::word).collect(Collectors.joining(", "));
-  }
-
   /// @throws IllegalArgumentException if the name is unknown
   public static Workload of(String word) {
-    return Arrays.stream(values())
-        .filter(it -> it.word().equals(word))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "unknown --workload '" + word + "'; choose from " + words()));
+    String refusal = "unknown --workload '" + word + "'; choose from " + Named.choices(values());
+    return Named.find(values(), word).orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 }

@@ -41,7 +41,10 @@ class ClusterCertificatesTest {
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
-            false);
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(
         plan, registry, ShellNode.readyThenWaiting(), ClusterCertificates.preparation(true));

@@ -29,7 +29,15 @@ class RefusedStartTest {
 
   private ClusterPlan plan(String name, boolean ephemeral) {
     return new ClusterPlan(
-        name, directory, OptionalInt.of(1), OptionalInt.empty(), ephemeral, false);
+        name,
+        directory,
+        OptionalInt.of(1),
+        OptionalInt.empty(),
+        ephemeral,
+        false,
+        1,
+        false,
+        OptionalInt.empty());
   }
 
   /// As with `--exec`.

@@ -3,6 +3,7 @@ package io.raftctl.lab.linearizability.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.History.FaultPeriod;
 import io.raftctl.lab.linearizability.Operation;
@@ -119,7 +120,7 @@ class HistoryFormatTest {
       })
   void errorNamesItsCause(String format, String text, String complaint) {
     String unescaped = text.replace("\'", "\"");
-    HistoryFormat named = HistoryFormat.named(format);
+    HistoryFormat named = Named.find(HistoryFormat.values(), format).orElse(null);
     assertThat(named).isNotNull();
     assertThatThrownBy(() -> named.read(unescaped))
         .isInstanceOf(HistoryException.class)

@@ -3,6 +3,7 @@ package io.raftctl.lab.simulation.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.lab.Named;
 import java.util.EnumSet;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class RunOptionsTest {
           .isEqualTo(" --nodes 3 --nemesis " + words);
     }
     assertThat(RunOptions.NONE.words()).isEmpty();
-    assertThat(RunOptions.faults(String.join(",", NamedFault.words())))
+    assertThat(RunOptions.faults(String.join(",", Named.words(NamedFault.values()))))
         .isEqualTo(EnumSet.allOf(NamedFault.class));
   }
 

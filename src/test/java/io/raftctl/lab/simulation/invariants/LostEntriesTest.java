@@ -10,6 +10,7 @@ import io.raftctl.raft.EntryId;
 import io.raftctl.raft.HardState;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.LogOptions;
 import io.raftctl.storage.log.SegmentedLog;
@@ -168,7 +169,18 @@ class LostEntriesTest {
     TreeSet<NodeId> none = new TreeSet<>();
     TreeSet<NodeId> voters = new TreeSet<>(List.of(ONE));
     TreeSet<NodeId> removed = new TreeSet<>(List.of(TWO));
-    safety.history().follow(new Configuration(voters, none, none, removed));
+    safety
+        .history()
+        .follow(
+            new Configuration(
+                voters,
+                none,
+                none,
+                removed,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                FormatVersion.FIRST));
     assertThat(safety.isBlockedByLoss(Configuration.of(ALL))).isTrue();
   }
 

@@ -26,7 +26,15 @@ class MemberHistoryTest {
   }
 
   private static Configuration of(String voters, String outgoing) {
-    return new Configuration(nodes(voters), nodes(outgoing), nodes(""), nodes(""));
+    return new Configuration(
+        nodes(voters),
+        nodes(outgoing),
+        nodes(""),
+        nodes(""),
+        new TreeSet<>(),
+        new TreeMap<>(),
+        new TreeMap<>(),
+        FormatVersion.FIRST);
   }
 
   /// Voters 1 to 3; node 4 joins, at an address.
@@ -84,7 +92,16 @@ class MemberHistoryTest {
 
     MemberHistory other = new MemberHistory();
     other.follow(joining("here"));
-    other.follow(new Configuration(nodes("123"), nodes(""), nodes(""), nodes("4")));
+    other.follow(
+        new Configuration(
+            nodes("123"),
+            nodes(""),
+            nodes(""),
+            nodes("4"),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            FormatVersion.FIRST));
     assertThat(other.marks())
         .containsExactly(Mark.MEMBERS_CHANGED, Mark.MEMBERS_CHANGED, Mark.JOINER_DISMISSED);
   }

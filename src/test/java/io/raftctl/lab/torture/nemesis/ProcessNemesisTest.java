@@ -43,7 +43,15 @@ class ProcessNemesisTest {
   private LocalCluster start(ShellNode program) {
     ClusterPlan plan =
         new ClusterPlan(
-            "demo", directory(), OptionalInt.empty(), OptionalInt.empty(), false, false);
+            "demo",
+            directory(),
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            false,
+            false,
+            1,
+            false,
+            OptionalInt.empty());
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }

@@ -1,0 +1,26 @@
+package io.raftctl.docs;
+
+import static io.raftctl.docs.ReferencePage.row;
+
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Refusal;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ErrorsReferenceTest {
+  @Test
+  void pageListsAllCodesAndRefusals() throws IOException {
+    List<String> codes =
+        Stream.of(ErrorCode.values())
+            .map(it -> row("`" + it.text() + "`", it.httpStatus, it.grpcStatus, it.exitCode))
+            .toList();
+    List<String> refusals =
+        Stream.of(Refusal.values())
+            .map(it -> row(it.text(), it.status(), "`" + it.problem().code().text() + "`"))
+            .toList();
+
+    new ReferencePage("errors.md").table("code | HTTP", codes).table("text", refusals).check();
+  }
+}
