@@ -114,7 +114,7 @@ complete -c raftctl -n '__raftctl_runs submit' -l tls-cert -r -F -d 'Certificate
 complete -c raftctl -n '__raftctl_runs submit' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs submit' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs submit' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs submit' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs submit' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a get -d 'Print the value of a key'
 complete -c raftctl -n '__raftctl_runs get' -s h -l help -d 'Show this help.'
@@ -131,7 +131,7 @@ complete -c raftctl -n '__raftctl_runs get' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs get' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs get' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs get' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs get' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs get' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs get' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a put -d 'Set a key to a value'
@@ -149,7 +149,7 @@ complete -c raftctl -n '__raftctl_runs put' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs put' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs put' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs put' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs put' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs put' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs put' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a del -d 'Delete a key'
@@ -163,7 +163,7 @@ complete -c raftctl -n '__raftctl_runs del' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs del' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs del' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs del' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs del' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs del' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs del' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a cas -d 'Set a key to NEW if its value is OLD'
@@ -176,7 +176,7 @@ complete -c raftctl -n '__raftctl_runs cas' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs cas' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs cas' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs cas' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs cas' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs cas' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs cas' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a incr -d 'Add N to the number at a key, and print the result'
@@ -189,7 +189,7 @@ complete -c raftctl -n '__raftctl_runs incr' -l tls-cert -r -F -d 'Certificate t
 complete -c raftctl -n '__raftctl_runs incr' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs incr' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs incr' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs incr' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs incr' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs incr' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a keys -d 'Print the keys in order, one per line'
@@ -203,7 +203,7 @@ complete -c raftctl -n '__raftctl_runs keys' -l tls-cert -r -F -d 'Certificate t
 complete -c raftctl -n '__raftctl_runs keys' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs keys' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs keys' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs keys' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs keys' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a outcome -d 'Find out whether a request was applied'
 complete -c raftctl -n '__raftctl_runs outcome' -s h -l help -d 'Show this help.'
@@ -217,7 +217,7 @@ complete -c raftctl -n '__raftctl_runs outcome' -l tls-cert -r -F -d 'Certificat
 complete -c raftctl -n '__raftctl_runs outcome' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs outcome' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs outcome' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs outcome' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs outcome' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a txn -d 'Read and change several keys at once'
 complete -c raftctl -n '__raftctl_runs txn' -s h -l help -d 'Show this help.'
@@ -229,7 +229,7 @@ complete -c raftctl -n '__raftctl_runs txn' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs txn' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs txn' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs txn' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs txn' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs txn' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a watch -d 'Print the changes of a key as they happen'
 complete -c raftctl -n '__raftctl_runs watch' -s h -l help -d 'Show this help.'
@@ -243,7 +243,7 @@ complete -c raftctl -n '__raftctl_runs watch' -l tls-cert -r -F -d 'Certificate 
 complete -c raftctl -n '__raftctl_runs watch' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs watch' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs watch' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs watch' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs watch' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs watch' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a history -d 'Print the changes of a key, the oldest first'
@@ -256,7 +256,7 @@ complete -c raftctl -n '__raftctl_runs history' -l tls-cert -r -F -d 'Certificat
 complete -c raftctl -n '__raftctl_runs history' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs history' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs history' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs history' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs history' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs history' -a '(__raftctl_keys)'
 
 complete -c raftctl -n __fish_use_subcommand -a compact -d 'Delete the values that keys had before a revision'
@@ -269,7 +269,7 @@ complete -c raftctl -n '__raftctl_runs compact' -l tls-cert -r -F -d 'Certificat
 complete -c raftctl -n '__raftctl_runs compact' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs compact' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs compact' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs compact' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs compact' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a lease -d 'Create, renew, end or list leases'
 complete -c raftctl -n '__raftctl_runs lease' -s h -l help -d 'Show this help.'
@@ -282,7 +282,7 @@ complete -c raftctl -n '__raftctl_runs lease' -l tls-cert -r -F -d 'Certificate 
 complete -c raftctl -n '__raftctl_runs lease' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs lease' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs lease' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs lease' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs lease' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs lease' -a 'grant keepalive revoke ls'
 
 complete -c raftctl -n __fish_use_subcommand -a lock -d 'Run a command that no other host may run at the same time'
@@ -298,7 +298,7 @@ complete -c raftctl -n '__raftctl_runs lock' -l tls-cert -r -F -d 'Certificate t
 complete -c raftctl -n '__raftctl_runs lock' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs lock' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs lock' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs lock' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs lock' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a elect -d 'Keep a command running on one of several hosts'
 complete -c raftctl -n '__raftctl_runs elect' -s h -l help -d 'Show this help.'
@@ -314,7 +314,7 @@ complete -c raftctl -n '__raftctl_runs elect' -l tls-cert -r -F -d 'Certificate 
 complete -c raftctl -n '__raftctl_runs elect' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs elect' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs elect' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs elect' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs elect' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a status -d 'Show the nodes of the cluster'
 complete -c raftctl -n '__raftctl_runs status' -s h -l help -d 'Show this help.'
@@ -328,7 +328,7 @@ complete -c raftctl -n '__raftctl_runs status' -l tls-cert -r -F -d 'Certificate
 complete -c raftctl -n '__raftctl_runs status' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs status' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs status' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs status' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs status' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a wait -d 'Wait until the cluster is ready'
 complete -c raftctl -n '__raftctl_runs wait' -s h -l help -d 'Show this help.'
@@ -340,7 +340,7 @@ complete -c raftctl -n '__raftctl_runs wait' -l tls-cert -r -F -d 'Certificate t
 complete -c raftctl -n '__raftctl_runs wait' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs wait' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs wait' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs wait' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs wait' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 
 complete -c raftctl -n __fish_use_subcommand -a explain -d 'Explain the state of the cluster by the rules of Raft'
 complete -c raftctl -n '__raftctl_runs explain' -s h -l help -d 'Show this help.'
@@ -354,7 +354,7 @@ complete -c raftctl -n '__raftctl_runs explain' -l tls-cert -r -F -d 'Certificat
 complete -c raftctl -n '__raftctl_runs explain' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs explain' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs explain' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs explain' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs explain' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs explain' -a 'leader node index request'
 
 complete -c raftctl -n __fish_use_subcommand -a log -d 'Print the committed commands, or check and compare logs'
@@ -371,7 +371,7 @@ complete -c raftctl -n '__raftctl_runs log' -l tls-cert -r -F -d 'Certificate to
 complete -c raftctl -n '__raftctl_runs log' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs log' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs log' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs log' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs log' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs log' -a 'dump verify diff'
 complete -c raftctl -n '__raftctl_runs log' -a '(__fish_complete_directories)'
 
@@ -385,7 +385,7 @@ complete -c raftctl -n '__raftctl_runs leader' -l tls-cert -r -F -d 'Certificate
 complete -c raftctl -n '__raftctl_runs leader' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs leader' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs leader' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs leader' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs leader' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs leader' -a 'transfer'
 complete -c raftctl -n '__raftctl_runs leader' -a '(__raftctl_nodes)'
 
@@ -399,7 +399,7 @@ complete -c raftctl -n '__raftctl_runs member' -l tls-cert -r -F -d 'Certificate
 complete -c raftctl -n '__raftctl_runs member' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs member' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs member' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs member' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs member' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs member' -a 'ls add promote remove replace'
 complete -c raftctl -n '__raftctl_runs member' -a '(__raftctl_nodes)'
 
@@ -427,7 +427,7 @@ complete -c raftctl -n '__raftctl_runs token' -l tls-cert -r -F -d 'Certificate 
 complete -c raftctl -n '__raftctl_runs token' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs token' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs token' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs token' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs token' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs token' -a 'create ls revoke'
 
 complete -c raftctl -n __fish_use_subcommand -a kill -d 'Kill nodes of a local cluster, as a crash would'
@@ -488,7 +488,7 @@ complete -c raftctl -n '__raftctl_runs block' -l tls-cert -r -F -d 'Certificate 
 complete -c raftctl -n '__raftctl_runs block' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs block' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs block' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs block' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs block' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs block' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a unblock -d 'Reconnect blocked nodes, or one direction of a link'
@@ -504,7 +504,7 @@ complete -c raftctl -n '__raftctl_runs unblock' -l tls-cert -r -F -d 'Certificat
 complete -c raftctl -n '__raftctl_runs unblock' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs unblock' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs unblock' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs unblock' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs unblock' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs unblock' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a snapshot -d 'Save the state of a cluster, and start new clusters from it'
@@ -523,7 +523,7 @@ complete -c raftctl -n '__raftctl_runs snapshot' -l tls-cert -r -F -d 'Certifica
 complete -c raftctl -n '__raftctl_runs snapshot' -l tls-key -r -F -d 'Private key of the certificate.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs snapshot' -l user -x -d 'Log in as this user.'
-complete -c raftctl -n '__raftctl_runs snapshot' -l password-file -r -F -d 'File with the password; - as above.'
+complete -c raftctl -n '__raftctl_runs snapshot' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs snapshot' -a 'save restore verify ls'
 complete -c raftctl -n '__raftctl_runs snapshot' -F
 

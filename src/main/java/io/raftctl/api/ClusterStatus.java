@@ -79,12 +79,10 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
   }
 
   public JsonObject json() {
-    JsonObject json = new JsonObject();
-    json.put("cluster", cluster);
-    json.put("leader", leader);
-    json.put("term", term);
-    json.put("nodes", new JsonArray(nodes.stream().map(Row::json).toList()));
-    return json;
+    return JsonData.of("cluster", cluster)
+        .and("leader", leader)
+        .and("term", term)
+        .and("nodes", new JsonArray(nodes.stream().map(Row::json).toList()));
   }
 
   public Optional<Row> node(String id) {

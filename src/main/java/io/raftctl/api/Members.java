@@ -80,10 +80,8 @@ public record Members(String cluster, List<Member> members, List<String> removed
       row.put("role", member.kind().text());
       rows.add(row);
     }
-    JsonObject json = new JsonObject();
-    json.put("cluster", cluster);
-    json.put("members", rows);
-    json.put("removed", new JsonArray(removed));
-    return json;
+    return JsonData.of("cluster", cluster)
+        .and("members", rows)
+        .and("removed", new JsonArray(removed));
   }
 }

@@ -24,12 +24,10 @@ public record TokenList(List<Token> tokens, List<String> late) {
 
     public JsonObject json() {
       JsonObject json =
-          JsonObject.builder()
-              .value("id", id)
-              .value("name", name)
-              .value("roles", new JsonArray(roles))
-              .value("prefix", prefix)
-              .done();
+          JsonData.of("id", id)
+              .and("name", name)
+              .and("roles", new JsonArray(roles))
+              .and("prefix", prefix);
       if (endMillis != 0) {
         json.put("expiresAtMillis", endMillis);
       }
@@ -46,9 +44,7 @@ public record TokenList(List<Token> tokens, List<String> late) {
   }
 
   public JsonObject json() {
-    return JsonObject.builder()
-        .value("tokens", new JsonArray(tokens.stream().map(Token::json).toList()))
-        .value("late", new JsonArray(late))
-        .done();
+    return JsonData.of("tokens", new JsonArray(tokens.stream().map(Token::json).toList()))
+        .and("late", new JsonArray(late));
   }
 }

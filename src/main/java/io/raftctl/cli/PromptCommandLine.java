@@ -1,6 +1,5 @@
 package io.raftctl.cli;
 
-
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;

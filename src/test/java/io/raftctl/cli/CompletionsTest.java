@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.testing.GeneratedFile;
 import io.raftctl.testing.ProcessRun.Order;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +19,8 @@ class CompletionsTest {
   @ParameterizedTest
   @CsvSource({"bash, raftctl.bash", "zsh, _raftctl", "fish, raftctl.fish"})
   void committedScriptIsUpToDate(String shell, String file) throws IOException {
-    assertThat(Files.readString(FOLDER.resolve(file)))
-        .as(
-            "completions/%s; write it anew: dist/raftctl completion %s >completions/%s",
-            file, shell, file)
-        .isEqualTo(new Shell(Map.of()).run("completion", shell).out());
+    String script = new Shell(Map.of()).run("completion", shell).out();
+    GeneratedFile.check(FOLDER.resolve(file), script, "raftctl.reference");
   }
 
   @ParameterizedTest

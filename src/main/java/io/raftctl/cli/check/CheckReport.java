@@ -2,9 +2,9 @@ package io.raftctl.cli.check;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.FileErrors;
+import io.raftctl.api.JsonData;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Operation;

@@ -1,10 +1,10 @@
 package io.raftctl.cli.learn;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryText;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.api.JsonData;
 import io.raftctl.client.LogEntry;
 import io.raftctl.store.ReadableText;
 import java.util.Base64;

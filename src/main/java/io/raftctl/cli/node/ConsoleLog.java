@@ -1,10 +1,10 @@
 package io.raftctl.cli.node;
 
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.JsonData;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;

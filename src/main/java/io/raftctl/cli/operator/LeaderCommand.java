@@ -1,10 +1,10 @@
 package io.raftctl.cli.operator;
 
 import io.raftctl.api.ClusterStatus;
+import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.NodeSelector;

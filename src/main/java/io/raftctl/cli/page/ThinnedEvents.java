@@ -1,7 +1,7 @@
 package io.raftctl.cli.page;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.api.JsonData;
 import io.raftctl.server.live.LocalEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

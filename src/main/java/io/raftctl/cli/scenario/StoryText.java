@@ -1,8 +1,8 @@
 package io.raftctl.cli.scenario;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.lab.learn.Story;
 import io.raftctl.lab.simulation.fault.Harm;
 import io.raftctl.lab.simulation.fault.Rule;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.FileErrors;
-import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.api.JsonData;
 import io.raftctl.lab.simulation.Simulation.Shrunk;
 import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.script.Action;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.snapshot;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.api.Table;

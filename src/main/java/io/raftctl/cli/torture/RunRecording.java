@@ -1,8 +1,8 @@
 package io.raftctl.cli.torture;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.JsonData;
 import io.raftctl.cli.page.EventRecording;
-import io.raftctl.cli.terminal.JsonData;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.torture.Round;

@@ -2,7 +2,7 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
-import io.raftctl.cli.terminal.JsonData;
+import io.raftctl.api.JsonData;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.torture.Round;

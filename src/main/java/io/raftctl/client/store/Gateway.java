@@ -2,6 +2,7 @@ package io.raftctl.client.store;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
@@ -16,10 +17,8 @@ final class Gateway {
   private Gateway() {}
 
   static JsonObject json(KeyRange keys) {
-    JsonObject json = new JsonObject();
-    json.put("key", Base64.getEncoder().encodeToString(keys.start().toArray()));
-    json.put("range_end", Base64.getEncoder().encodeToString(keys.end().toArray()));
-    return json;
+    return JsonData.of("key", Base64.getEncoder().encodeToString(keys.start().toArray()))
+        .and("range_end", Base64.getEncoder().encodeToString(keys.end().toArray()));
   }
 
   static JsonObject json(Request.Range range, boolean stale) {

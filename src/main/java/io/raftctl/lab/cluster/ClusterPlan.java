@@ -35,18 +35,21 @@ public record ClusterPlan(
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,39}");
 
+  /// A plan for a cluster at the usual speed.
+  public ClusterPlan(
+      String name,
+      ClusterDirectory directory,
+      OptionalInt nodes,
+      OptionalInt basePort,
+      boolean ephemeral,
+      boolean detached) {
+    this(name, directory, nodes, basePort, ephemeral, detached, 1, false, OptionalInt.empty());
+  }
+
   /// A plan for a cluster that ends with this process, and is deleted then.
   public static ClusterPlan temporary(String name, ClusterDirectory directory, int nodes) {
     return new ClusterPlan(
-        name,
-        directory,
-        OptionalInt.of(nodes),
-        OptionalInt.empty(),
-        true,
-        false,
-        1,
-        false,
-        OptionalInt.empty());
+        name, directory, OptionalInt.of(nodes), OptionalInt.empty(), true, false);
   }
 
   /// The same plan for another directory.

@@ -2,6 +2,7 @@ package io.raftctl.lab.page;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.JsonData;
 import io.raftctl.node.events.Event;
 import io.raftctl.node.events.EventJson;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public final class ClusterPage implements Consumer<Event> {
 
   /// The page with all events so far, as HTML.
   public String html(String title) {
-    return html(PARTS, JsonObject.builder().value("title", title).done());
+    return html(PARTS, JsonData.of("title", title));
   }
 
   /// The page with all events so far and the results of a run of `torture`, as HTML.

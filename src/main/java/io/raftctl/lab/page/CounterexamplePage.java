@@ -3,6 +3,7 @@ package io.raftctl.lab.page;
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.JsonData;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.History.FaultPeriod;
 import io.raftctl.lab.linearizability.Operation;
@@ -53,20 +54,16 @@ public final class CounterexamplePage {
   }
 
   private static JsonObject operation(Operation operation) {
-    JsonObject object = new JsonObject();
-    object.put("client", operation.client());
-    object.put("text", operation.toString());
-    object.put("call", operation.call());
-    object.put("end", end(operation.end()));
-    return object;
+    return JsonData.of("client", operation.client())
+        .and("text", operation.toString())
+        .and("call", operation.call())
+        .and("end", end(operation.end()));
   }
 
   private static JsonObject fault(FaultPeriod fault) {
-    JsonObject object = new JsonObject();
-    object.put("what", fault.what());
-    object.put("begin", fault.begin());
-    object.put("end", end(fault.end()));
-    return object;
+    return JsonData.of("what", fault.what())
+        .and("begin", fault.begin())
+        .and("end", end(fault.end()));
   }
 
   private static @Nullable Long end(long end) {
@@ -74,9 +71,6 @@ public final class CounterexamplePage {
   }
 
   private static JsonObject attempt(Attempt attempt) {
-    JsonObject object = new JsonObject();
-    object.put("order", new JsonArray(attempt.order()));
-    object.put("state", attempt.state());
-    return object;
+    return JsonData.of("order", new JsonArray(attempt.order())).and("state", attempt.state());
   }
 }

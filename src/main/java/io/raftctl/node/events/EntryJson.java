@@ -1,6 +1,7 @@
 package io.raftctl.node.events;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.members.ConfigurationFormat;
@@ -23,9 +24,7 @@ public final class EntryJson {
   ///
   /// @param applied whether the command was applied, or null if that is unknown
   public static JsonObject of(Entry entry, @Nullable Boolean applied) {
-    JsonObject json = new JsonObject();
-    json.put("index", entry.index());
-    json.put("term", entry.term());
+    JsonObject json = JsonData.of("index", entry.index()).and("term", entry.term());
     switch (entry.kind()) {
       case NO_OP -> addNoOp(entry.data(), json);
       case CONFIGURATION -> addConfiguration(entry.data(), json);

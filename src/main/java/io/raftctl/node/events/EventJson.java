@@ -2,6 +2,7 @@ package io.raftctl.node.events;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.node.events.Event.Occurrence;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
@@ -21,8 +22,7 @@ public final class EventJson {
   private final TreeMap<NodeId, JsonObject> sent = new TreeMap<>();
 
   public JsonObject of(Event event) {
-    JsonObject json = new JsonObject();
-    json.put("at", event.atMicros());
+    JsonObject json = JsonData.of("at", event.atMicros());
     if (event.node() != null) {
       json.put("node", event.node().value());
     }

@@ -2,6 +2,7 @@ package io.raftctl.node.events;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -237,7 +238,7 @@ public final class EventMerge {
       JsonObject event = new JsonObject();
       event.put("at", lastMicros);
       event.put("node", node);
-      event.put("now", JsonObject.builder().value("cut", new JsonArray(cut)).done());
+      event.put("now", JsonData.of("cut", new JsonArray(cut)));
       events.add(event);
     }
   }

@@ -1,6 +1,5 @@
 package io.raftctl.raft.log;
 
-
 /// The cause of a failed assertion: another node contradicts a committed entry. Lessons explain
 /// such a halt, which needs a missing rule.
 public final class CommitConflict extends RuntimeException {

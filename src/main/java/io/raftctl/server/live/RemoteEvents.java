@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
 import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Members;
 import io.raftctl.api.NodeReport;
 import io.raftctl.api.SingleRequest;
@@ -189,10 +190,7 @@ final class RemoteEvents implements EventSource {
     do {
       JsonObject state = state(status(), expected(Members.of(get("/v1/members"))));
       long now = clockMicros.getAsLong();
-      JsonObject event = new JsonObject();
-      event.put("at", now);
-      event.put("node", id);
-      event.put("now", state);
+      JsonObject event = JsonData.of("at", now).and("node", id).and("now", state);
       sink.take(List.of(event), now);
       if (follows) {
         Thread.sleep(STATUS_PAUSE_MILLIS);

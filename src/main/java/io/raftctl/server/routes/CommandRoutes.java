@@ -2,6 +2,7 @@ package io.raftctl.server.routes;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Address;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
@@ -121,8 +122,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
   }
 
   private static RouteResponse requestState(Answer.Known known, RequestId id) {
-    JsonObject fields = new JsonObject();
-    fields.put("requestId", id.toString());
+    JsonObject fields = JsonData.of("requestId", id.toString());
     switch (known.requestState()) {
       case RequestState.Applied(LogPosition at, Reply reply) -> {
         fields.put("state", "applied");
@@ -141,7 +141,7 @@ public record CommandRoutes(ServedNode served, CommandService commands) {
   }
 
   private static JsonObject place(long index, long term) {
-    return JsonObject.builder().value("index", index).value("term", term).done();
+    return JsonData.of("index", index).and("term", term);
   }
 
   /// Streams a snapshot of everything that is committed now, while the node continues.

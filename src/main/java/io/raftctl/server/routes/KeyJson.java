@@ -3,6 +3,7 @@ package io.raftctl.server.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
 import java.nio.charset.CharacterCodingException;
@@ -51,9 +52,7 @@ public final class KeyJson {
 
   /// A change of a key. A deletion has no value.
   public static JsonObject change(KeyValue pair) {
-    JsonObject json = new JsonObject();
-    json.put("type", type(pair));
-    json.put("revision", pair.modRevision());
+    JsonObject json = JsonData.of("type", type(pair)).and("revision", pair.modRevision());
     add("key", pair.key(), json);
     if (!pair.isDeletion()) {
       json.putAll(of(pair, false));

@@ -1,6 +1,6 @@
 package io.raftctl.server.routes;
 
-import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.RequestException;
@@ -45,14 +45,12 @@ public record MachineRoutes(FaultControl faults) {
     }
     DiskFaults.State state = disk.state();
     return RouteResponse.ok(
-        JsonObject.builder()
-            .value("failSyncAt", state.failSyncAt())
-            .value("slowSyncMillis", state.slowSyncMillis())
-            .value("full", state.full())
-            .value("syncsFailed", state.syncsFailed())
-            .value("syncsSlowed", state.syncsSlowed())
-            .value("writesRefused", state.writesRefused())
-            .done());
+        JsonData.of("failSyncAt", state.failSyncAt())
+            .and("slowSyncMillis", state.slowSyncMillis())
+            .and("full", state.full())
+            .and("syncsFailed", state.syncsFailed())
+            .and("syncsSlowed", state.syncsSlowed())
+            .and("writesRefused", state.writesRefused()));
   }
 
   public RouteResponse clock(RouteRequest request) {
@@ -72,11 +70,9 @@ public record MachineRoutes(FaultControl faults) {
     }
     ShiftedClock.State state = clock.state();
     return RouteResponse.ok(
-        JsonObject.builder()
-            .value("rate", state.rate())
-            .value("aheadMillis", state.aheadMillis())
-            .value("readWrong", state.readWrong())
-            .done());
+        JsonData.of("rate", state.rate())
+            .and("aheadMillis", state.aheadMillis())
+            .and("readWrong", state.readWrong()));
   }
 
   private static @Nullable Double rate(Map<String, String> query) {

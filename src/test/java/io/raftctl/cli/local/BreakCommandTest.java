@@ -40,16 +40,7 @@ class BreakCommandTest {
     env.put("XDG_STATE_HOME", folder.resolve("state").toString());
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
-        new ClusterPlan(
-                "demo",
-                directory,
-                OptionalInt.of(3),
-                OptionalInt.empty(),
-                false,
-                false,
-                1,
-                false,
-                OptionalInt.empty())
+        new ClusterPlan("demo", directory, OptionalInt.of(3), OptionalInt.empty(), false, false)
             .searchingFrom(Ports.anyBase());
     cluster =
         LocalCluster.start(
@@ -149,10 +140,7 @@ class BreakCommandTest {
                 OptionalInt.of(1),
                 OptionalInt.empty(),
                 false,
-                true,
-                1,
-                false,
-                OptionalInt.empty())
+                true)
             .searchingFrom(Ports.anyBase());
     LocalCluster apart =
         LocalCluster.start(

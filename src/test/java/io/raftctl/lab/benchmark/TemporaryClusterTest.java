@@ -24,15 +24,7 @@ class TemporaryClusterTest {
     ClusterDirectory directory = ClusterDirectory.temporary("interrupted");
     ClusterPlan plan =
         new ClusterPlan(
-            "interrupted",
-            directory,
-            OptionalInt.of(1),
-            OptionalInt.empty(),
-            true,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            "interrupted", directory, OptionalInt.of(1), OptionalInt.empty(), true, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (TemporaryCluster _ =
         new TemporaryCluster(

@@ -65,15 +65,7 @@ class ClusterLinksTest {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
         new ClusterPlan(
-                "demo",
-                directory,
-                OptionalInt.of(nodes),
-                OptionalInt.empty(),
-                false,
-                detached,
-                1,
-                false,
-                OptionalInt.empty())
+                "demo", directory, OptionalInt.of(nodes), OptionalInt.empty(), false, detached)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     return LocalCluster.start(
         plan, registry(), ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);

@@ -37,10 +37,7 @@ class ClusterMembersTest {
             OptionalInt.of(1),
             OptionalInt.empty(),
             false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (LocalCluster cluster =
         LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE)) {

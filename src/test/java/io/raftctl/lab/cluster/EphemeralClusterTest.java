@@ -32,16 +32,7 @@ class EphemeralClusterTest {
     registry = new ClusterRegistry(folder.resolve("state"));
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("raftctl-broken-1"));
     plan =
-        new ClusterPlan(
-                "broken",
-                directory,
-                OptionalInt.of(1),
-                OptionalInt.empty(),
-                true,
-                false,
-                1,
-                false,
-                OptionalInt.empty())
+        new ClusterPlan("broken", directory, OptionalInt.of(1), OptionalInt.empty(), true, false)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
   }
 

@@ -29,10 +29,7 @@ final class JarNodeProgram implements NodeProgram {
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("registry"));
     return LocalCluster.start(plan, registry, program, preparation);
   }

@@ -92,16 +92,7 @@ class LocalClusterTest {
   void anotherNumberOfNodesIsRefused() throws Exception {
     start(plan("demo")).close();
     ClusterPlan five =
-        new ClusterPlan(
-            "demo",
-            at("demo"),
-            OptionalInt.of(5),
-            OptionalInt.empty(),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("demo", at("demo"), OptionalInt.of(5), OptionalInt.empty(), false, false);
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> start(five))
         .withMessageContaining("has 3 nodes, not 5");
@@ -118,15 +109,7 @@ class LocalClusterTest {
       assertThat(taken.isBound()).isTrue();
       ClusterPlan there =
           new ClusterPlan(
-              "demo",
-              at("demo"),
-              OptionalInt.of(1),
-              OptionalInt.of(port),
-              false,
-              false,
-              1,
-              false,
-              OptionalInt.empty());
+              "demo", at("demo"), OptionalInt.of(1), OptionalInt.of(port), false, false);
       assertThatExceptionOfType(ClusterException.class)
           .isThrownBy(() -> start(there))
           .withMessage("port " + port + " is in use");
@@ -153,16 +136,7 @@ class LocalClusterTest {
   }
 
   private ClusterPlan plan(String name, int port) {
-    return new ClusterPlan(
-        name,
-        at(name),
-        OptionalInt.of(1),
-        OptionalInt.of(port),
-        false,
-        false,
-        1,
-        false,
-        OptionalInt.empty());
+    return new ClusterPlan(name, at(name), OptionalInt.of(1), OptionalInt.of(port), false, false);
   }
 
   @Test
@@ -223,16 +197,7 @@ class LocalClusterTest {
     ShellNode broken = new ShellNode("echo reason; echo 1; echo 2; echo 3; exit 6");
     ClusterDirectory place = at("raftctl-broken");
     ClusterPlan plan =
-        new ClusterPlan(
-            "broken",
-            place,
-            OptionalInt.of(1),
-            OptionalInt.empty(),
-            true,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("broken", place, OptionalInt.of(1), OptionalInt.empty(), true, false);
     Path log = place.log("1");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> LocalCluster.start(plan, registry, broken, LocalCluster.Preparation.NONE))
@@ -279,16 +244,7 @@ class LocalClusterTest {
           return List.of("/bin/sh", "-c", "exit 1");
         };
     ClusterPlan plan =
-        new ClusterPlan(
-            "demo",
-            at("demo"),
-            OptionalInt.of(1),
-            OptionalInt.empty(),
-            true,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("demo", at("demo"), OptionalInt.of(1), OptionalInt.empty(), true, false);
     try (LocalCluster cluster =
         LocalCluster.start(plan, registry, beaten, LocalCluster.Preparation.NONE)) {
       assertThat(cluster.node("1").orElseThrow().address())
@@ -367,16 +323,7 @@ class LocalClusterTest {
   @Test
   void detachedClusterOutlivesItsStarterAndCanBeAttached() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan(
-            "apart",
-            at("apart"),
-            OptionalInt.of(2),
-            OptionalInt.empty(),
-            false,
-            true,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
     LocalCluster starter = start(detached);
     starter.detach();
     starter.close();
@@ -431,16 +378,7 @@ class LocalClusterTest {
     }
     assertThat(read("demo").founders()).isEqualTo(changed.founders());
     ClusterPlan three =
-        new ClusterPlan(
-            "demo",
-            at("demo"),
-            OptionalInt.of(3),
-            OptionalInt.empty(),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("demo", at("demo"), OptionalInt.of(3), OptionalInt.empty(), false, false);
     start(three).close();
   }
 
@@ -452,27 +390,11 @@ class LocalClusterTest {
     int base = changed.basePort().orElseThrow();
     ClusterPlan same =
         new ClusterPlan(
-            "demo",
-            at("demo"),
-            OptionalInt.empty(),
-            OptionalInt.of(base),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            "demo", at("demo"), OptionalInt.empty(), OptionalInt.of(base), false, false);
     start(same).close();
     ClusterPlan other =
         new ClusterPlan(
-            "demo",
-            at("demo"),
-            OptionalInt.empty(),
-            OptionalInt.of(base + 20),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            "demo", at("demo"), OptionalInt.empty(), OptionalInt.of(base + 20), false, false);
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(() -> start(other))
         .withMessage("the cluster demo cannot change its ports, because its log contains them");
@@ -517,16 +439,7 @@ class LocalClusterTest {
   @Test
   void sessionsKeepNodesAddedByOtherSessions() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan(
-            "apart",
-            at("apart"),
-            OptionalInt.of(2),
-            OptionalInt.empty(),
-            false,
-            true,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
     start(detached).detach();
     LocalCluster one = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
     LocalCluster two = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
@@ -553,16 +466,7 @@ class LocalClusterTest {
   @Test
   void nodeThatAnotherSessionHasStartedIsNotStartedAgain() throws Exception {
     ClusterPlan detached =
-        new ClusterPlan(
-            "apart",
-            at("apart"),
-            OptionalInt.of(2),
-            OptionalInt.empty(),
-            false,
-            true,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("apart", at("apart"), OptionalInt.of(2), OptionalInt.empty(), false, true);
     start(detached).detach();
     LocalCluster one = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
     LocalCluster two = LocalCluster.attach(read("apart"), registry, ShellNode.readyThenWaiting());
@@ -598,30 +502,12 @@ class LocalClusterTest {
 
   private static ClusterPlan plan(String name, Path directory) {
     ClusterDirectory place = new ClusterDirectory(directory);
-    return new ClusterPlan(
-        name,
-        place,
-        OptionalInt.empty(),
-        OptionalInt.empty(),
-        false,
-        false,
-        1,
-        false,
-        OptionalInt.empty());
+    return new ClusterPlan(name, place, OptionalInt.empty(), OptionalInt.empty(), false, false);
   }
 
   private static ClusterPlan ephemeral(String name) {
     ClusterDirectory place = ClusterDirectory.temporary(name);
-    return new ClusterPlan(
-        name,
-        place,
-        OptionalInt.of(1),
-        OptionalInt.empty(),
-        true,
-        false,
-        1,
-        false,
-        OptionalInt.empty());
+    return new ClusterPlan(name, place, OptionalInt.of(1), OptionalInt.empty(), true, false);
   }
 
   private ClusterDescription read(String name) {

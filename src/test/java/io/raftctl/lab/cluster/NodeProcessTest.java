@@ -50,16 +50,7 @@ class NodeProcessTest {
   private LocalCluster start(boolean ephemeral) throws Exception {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
-        new ClusterPlan(
-                "demo",
-                directory,
-                OptionalInt.of(2),
-                OptionalInt.empty(),
-                ephemeral,
-                false,
-                1,
-                false,
-                OptionalInt.empty())
+        new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), ephemeral, false)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(

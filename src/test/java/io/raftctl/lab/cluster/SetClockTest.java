@@ -59,16 +59,7 @@ class SetClockTest {
     registry = new ClusterRegistry(folder.resolve("state"));
     directory = new ClusterDirectory(folder.resolve("raftctl-demo"));
     ClusterPlan plan =
-        new ClusterPlan(
-            "demo",
-            directory,
-            OptionalInt.of(2),
-            OptionalInt.empty(),
-            true,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), true, false);
     cluster = LocalCluster.start(plan, registry, NODE, LocalCluster.Preparation.NONE);
   }
 

@@ -55,10 +55,7 @@ class CompletionTest {
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
     try (LocalCluster local =

@@ -65,10 +65,7 @@ class ProcessClusterTest {
             OptionalInt.of(nodes),
             OptionalInt.empty(),
             false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            false);
     return LocalCluster.start(
         plan, new ClusterRegistry(folder.resolve("state")), program, LocalCluster.Preparation.NONE);
   }

@@ -65,16 +65,7 @@ class ExistingClusterTest {
   private LocalCluster start(ShellNode program) {
     ClusterDirectory directory = new ClusterDirectory(folder.resolve("demo"));
     ClusterPlan plan =
-        new ClusterPlan(
-            "demo",
-            directory,
-            OptionalInt.empty(),
-            OptionalInt.empty(),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+        new ClusterPlan("demo", directory, OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }

@@ -6,6 +6,7 @@ import com.grack.nanojson.JsonParser;
 import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.api.JsonData;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.process.ProcessIdentity;
 import java.nio.file.Path;
@@ -47,9 +48,7 @@ public final class ClusterJson {
   private ClusterJson() {}
 
   public static JsonObject toJson(ClusterDescription cluster) {
-    JsonObject json = new JsonObject();
-    json.put("name", cluster.name());
-    json.put("cluster", cluster.cluster());
+    JsonObject json = JsonData.of("name", cluster.name()).and("cluster", cluster.cluster());
     putProcess(json, SUPERVISOR, cluster.supervisor());
     if (cluster.keeper() != null) {
       putProcess(json, KEEPER, cluster.keeper());

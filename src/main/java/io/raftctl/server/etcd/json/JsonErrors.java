@@ -1,8 +1,10 @@
 package io.raftctl.server.etcd.json;
 
+import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.raftctl.api.JsonData;
 import io.raftctl.server.http.RouteResponse;
 import java.util.Objects;
 
@@ -11,15 +13,11 @@ final class JsonErrors {
   private JsonErrors() {}
 
   static RouteResponse response(Status status) {
-    String json =
-        JsonWriter.string()
-            .object()
-            .value("error", text(status))
-            .value("message", text(status))
-            .value("code", status.getCode().value())
-            .end()
-            .done();
-    return RouteResponse.json(httpStatus(status.getCode()), json);
+    JsonObject json =
+        JsonData.of("error", text(status))
+            .and("message", text(status))
+            .and("code", status.getCode().value());
+    return RouteResponse.json(httpStatus(status.getCode()), JsonWriter.string(json));
   }
 
   /// The last line of a stream that has failed.

@@ -41,10 +41,7 @@ class ClusterCertificatesTest {
             OptionalInt.of(2),
             OptionalInt.empty(),
             false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(
         plan, registry, ShellNode.readyThenWaiting(), ClusterCertificates.preparation(true));

@@ -29,15 +29,7 @@ class RefusedStartTest {
 
   private ClusterPlan plan(String name, boolean ephemeral) {
     return new ClusterPlan(
-        name,
-        directory,
-        OptionalInt.of(1),
-        OptionalInt.empty(),
-        ephemeral,
-        false,
-        1,
-        false,
-        OptionalInt.empty());
+        name, directory, OptionalInt.of(1), OptionalInt.empty(), ephemeral, false);
   }
 
   /// As with `--exec`.

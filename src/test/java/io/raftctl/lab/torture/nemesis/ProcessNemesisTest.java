@@ -43,15 +43,7 @@ class ProcessNemesisTest {
   private LocalCluster start(ShellNode program) {
     ClusterPlan plan =
         new ClusterPlan(
-            "demo",
-            directory(),
-            OptionalInt.empty(),
-            OptionalInt.empty(),
-            false,
-            false,
-            1,
-            false,
-            OptionalInt.empty());
+            "demo", directory(), OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
   }

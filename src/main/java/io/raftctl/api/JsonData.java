@@ -1,4 +1,4 @@
-package io.raftctl.cli.terminal;
+package io.raftctl.api;
 
 import com.grack.nanojson.JsonObject;
 import org.jspecify.annotations.Nullable;
