@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A method throws a [RequestException] if [Admission] refuses the command. Otherwise it calls
 /// `done` once, as [Node#request] does.
-
+///
 /// @param program the program that is the state machine, or null for the built-in one
 /// @param random draws the ids that clients have not chosen
 public record CommandService(

@@ -7,8 +7,8 @@ public final class CommitConflict extends RuntimeException {
     super(message);
   }
 
-  /// Becomes the message of the assertion.
   @Override
+  @SuppressWarnings("OverrideThrowableToString") // It becomes the message of the assertion.
   public String toString() {
     return String.valueOf(getMessage());
   }

@@ -101,7 +101,7 @@ public record MembershipChange(
     if (!learners.containsAll(joining)) {
       throw new IllegalArgumentException("only learners can be promoted");
     }
-    SortedSet<NodeId> removed = new TreeSet<>(before.removed());
+    TreeSet<NodeId> removed = new TreeSet<>(before.removed());
     before.learners().stream()
         .filter(node -> !voters.contains(node) && !learners.contains(node))
         .forEach(removed::add);

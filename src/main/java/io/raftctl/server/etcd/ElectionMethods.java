@@ -213,8 +213,8 @@ public record ElectionMethods(StoreService store, Node node, EtcdIds ids) {
   /// Returns when the key is deleted, or may be.
   private void reportValues(Bytes key, long from, Replies replies) throws InterruptedException {
     try (KeyEventReader reader = store.watches().reader(KeyRange.key(key), from)) {
-      List<KeyChange> events;
-      while (!(events = Blocking.await(reader.events())).isEmpty()) {
+      List<KeyChange> events = Blocking.await(reader.events());
+      for (; !events.isEmpty(); events = Blocking.await(reader.events())) {
         for (KeyChange event : events) {
           if (event.pair().isDeletion()) {
             return;

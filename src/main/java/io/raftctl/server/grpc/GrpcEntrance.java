@@ -148,7 +148,7 @@ public record GrpcEntrance(
         onComplete();
       }
 
-      /// The stream may not know of the end, if an exception or the [LeaderRequirement] caused it.
+      // The stream may not know of the end, if an exception or the LeaderRequirement caused it.
       @Override
       public void onComplete() {
         requirement.remove(replies);

@@ -183,7 +183,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     } else if (isEncoded(request)) {
       refuse(HttpProblems.ENCODED, false);
     } else if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(new RequestException(Problem.tooLarge(routes.commandBytesMax())), restFollows);
+      refuse(Problem.tooLarge(routes.commandBytesMax()), restFollows);
     } else {
       admit(request, restFollows);
     }
@@ -255,7 +255,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     int count = bytes.readableBytes();
     boolean isLast = content instanceof LastHttpContent;
     if (bodyBytes + count > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(new RequestException(Problem.tooLarge(routes.commandBytesMax())), !isLast);
+      refuse(Problem.tooLarge(routes.commandBytesMax()), !isLast);
     } else if (!makeRoom(bodyBytes + count)) {
       refuse(HttpProblems.BUSY, !isLast);
     } else {
@@ -317,7 +317,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     } else {
       stream.close();
       disconnected.run();
-      answer(routes.refusal(HttpProblems.BUSY));
+      answer(routes.refusal(new RequestException(HttpProblems.BUSY)));
     }
   }
 
@@ -405,8 +405,8 @@ final class HttpConnection extends ChannelDuplexHandler {
   /// Answers without handling the request, and reads no more requests from this connection.
   ///
   /// @param restFollows whether the client still sends the rest of the request, up to a known end
-  private void refuse(RequestException refusal, boolean restFollows) {
-    refuse(routes.refusal(refusal), restFollows);
+  private void refuse(Problem refusal, boolean restFollows) {
+    refuse(routes.refusal(new RequestException(refusal)), restFollows);
   }
 
   private void refuse(RouteResponse response, boolean restFollows) {

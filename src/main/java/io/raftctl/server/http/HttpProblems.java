@@ -4,21 +4,23 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import io.raftctl.service.RequestException;
 
 /// Converts problems to responses of HTTP.
 public final class HttpProblems {
-  static final RequestException MALFORMED =
+  static final Problem MALFORMED =
       RequestException.invalid(
-          "this is not HTTP/1.1, its URL or header is too long, or its URL is not"
-              + " percent-encoded UTF-8");
+              "this is not HTTP/1.1, its URL or header is too long, or its URL is not"
+                  + " percent-encoded UTF-8")
+          .problem();
 
   /// The end of such a body is unknown.
-  static final RequestException ENCODED =
-      RequestException.invalid("unknown transfer encoding; use 'chunked'");
+  static final Problem ENCODED =
+      RequestException.invalid("unknown transfer encoding; use 'chunked'").problem();
 
-  static final RequestException BUSY =
-      new RequestException(
+  static final Problem BUSY =
+      new Problem(
           ErrorCode.UNAVAILABLE,
           "the node is busy with other large requests",
           "nothing was changed; try again");

@@ -73,12 +73,15 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
       return new Refusal(RefusalKind.OTHER_CLUSTER, why);
     }
     if (!batch.getTo().equals(self.value())) {
-      String why = "its messages are for node '%s', but the receiver is node '%s'";
-      return new Refusal(RefusalKind.OTHER, why.formatted(shown(batch.getTo()), self));
+      String why =
+          "its messages are for node '%s', but the receiver is node '%s'"
+              .formatted(shown(batch.getTo()), self);
+      return new Refusal(RefusalKind.OTHER, why);
     }
     if (!NodeId.isLegal(batch.getFrom()) || batch.getFrom().equals(self.value())) {
-      String why = "its id '%s' is invalid, or that of the receiver";
-      return new Refusal(RefusalKind.OTHER, why.formatted(shown(batch.getFrom())));
+      String why =
+          "its id '%s' is invalid, or that of the receiver".formatted(shown(batch.getFrom()));
+      return new Refusal(RefusalKind.OTHER, why);
     }
     return null;
   }

@@ -23,17 +23,12 @@ final class JsonErrors {
   /// The last line of a stream that has failed.
   static String line(Status status) {
     int http = httpStatus(status.getCode());
-    return JsonWriter.string()
-            .object()
-            .object("error")
-            .value("grpc_code", status.getCode().value())
-            .value("http_code", http)
-            .value("message", text(status))
-            .value("http_status", HttpResponseStatus.valueOf(http).reasonPhrase())
-            .end()
-            .end()
-            .done()
-        + "\n";
+    JsonObject error =
+        JsonData.of("grpc_code", status.getCode().value())
+            .and("http_code", http)
+            .and("message", text(status))
+            .and("http_status", HttpResponseStatus.valueOf(http).reasonPhrase());
+    return JsonWriter.string(JsonData.of("error", error)) + "\n";
   }
 
   private static String text(Status status) {
