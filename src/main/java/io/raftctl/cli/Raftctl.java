@@ -2,8 +2,8 @@ package io.raftctl.cli;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;

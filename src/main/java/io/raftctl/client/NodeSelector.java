@@ -1,9 +1,9 @@
 package io.raftctl.client;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.raft.role.NodeRole;
 import java.time.Duration;
 import java.util.LinkedHashSet;

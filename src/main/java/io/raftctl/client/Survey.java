@@ -2,11 +2,11 @@ package io.raftctl.client;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.Exchange;
-import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;
 import io.raftctl.security.ClientCredentials;

@@ -2,7 +2,7 @@ package io.raftctl.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.api.FileReplacement;
+import io.raftctl.api.file.FileReplacement;
 import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.access.AccessTable;
 import io.raftctl.statemachine.access.UserTable;

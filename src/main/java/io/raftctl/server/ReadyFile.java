@@ -3,8 +3,8 @@ package io.raftctl.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.FileReplacement;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.FileReplacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.raftctl.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
+import io.raftctl.api.file.FileErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

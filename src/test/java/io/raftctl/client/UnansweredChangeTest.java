@@ -7,9 +7,9 @@ import static io.raftctl.client.ScriptedNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.status.Members;
 import io.raftctl.client.ScriptedNode.Reply;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.check;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;

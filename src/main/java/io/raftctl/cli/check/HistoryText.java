@@ -1,7 +1,7 @@
 package io.raftctl.cli.check;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.TextInput;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.child;
 
-import io.raftctl.api.AtExit;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.AtExit;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.process.StartFailure;
 import io.raftctl.process.UserProgram;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.FileReplacement;
-import io.raftctl.api.Members;
 import io.raftctl.api.NodeLog;
-import io.raftctl.api.PrivateFiles;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.FileReplacement;
+import io.raftctl.api.file.PrivateFiles;
+import io.raftctl.api.status.Members;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.PrivateFiles;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;

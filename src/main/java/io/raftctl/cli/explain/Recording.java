@@ -1,7 +1,7 @@
 package io.raftctl.cli.explain;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.page.RecordedPage;
 import io.raftctl.node.events.Event;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;

@@ -2,8 +2,8 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.snapshot.EtcdSnapshots;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;

@@ -3,7 +3,7 @@ package io.raftctl.cli.local;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.page.EventRecording;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;

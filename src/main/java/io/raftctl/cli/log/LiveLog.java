@@ -2,7 +2,7 @@ package io.raftctl.cli.log;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.Options;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.Reached;

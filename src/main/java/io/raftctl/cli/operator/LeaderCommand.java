@@ -1,7 +1,7 @@
 package io.raftctl.cli.operator;
 
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;

@@ -2,11 +2,11 @@ package io.raftctl.cli.operator;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Members;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.Members;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;

@@ -2,9 +2,9 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ClusterStatus;
-import io.raftctl.api.NodeReport;
 import io.raftctl.api.Table;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;

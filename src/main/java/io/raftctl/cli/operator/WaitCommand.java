@@ -2,12 +2,12 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.ClusterStatus;
-import io.raftctl.api.Convergence;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.JsonData;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.ExitCode;

@@ -3,9 +3,9 @@ package io.raftctl.cli.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.FileReplacement;
-import io.raftctl.api.PrivateFiles;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.FileReplacement;
+import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.simulation.observers.RunEvents;

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;

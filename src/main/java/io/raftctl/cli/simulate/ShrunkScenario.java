@@ -3,8 +3,8 @@ package io.raftctl.cli.simulate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.simulation.Simulation.Shrunk;
 import io.raftctl.lab.simulation.SimulationFailure;
 import io.raftctl.lab.simulation.script.Action;

@@ -1,6 +1,6 @@
 package io.raftctl.cli.snapshot;
 
-import io.raftctl.api.FileReplacement;
+import io.raftctl.api.file.FileReplacement;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;

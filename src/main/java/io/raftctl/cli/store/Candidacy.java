@@ -1,6 +1,6 @@
 package io.raftctl.cli.store;
 
-import io.raftctl.api.AtExit;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.client.store.Candidate;
 

@@ -2,7 +2,7 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.torture;
 
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.PrivateFiles;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Operation;
 import io.raftctl.lab.linearizability.format.HistoryLines;

@@ -1,7 +1,7 @@
 package io.raftctl.cli.torture;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;

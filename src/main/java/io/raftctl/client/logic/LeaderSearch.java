@@ -2,8 +2,8 @@ package io.raftctl.client.logic;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
+import io.raftctl.api.status.NodeReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.benchmark;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.benchmark;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;

@@ -2,8 +2,8 @@ package io.raftctl.lab.cluster;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Members;
 import io.raftctl.api.NewNodeId;
+import io.raftctl.api.status.Members;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeDescription;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.api.AtExit;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;

@@ -1,10 +1,10 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.api.AtExit;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
-import io.raftctl.api.Members;
-import io.raftctl.api.Observation;
+import io.raftctl.api.file.AtExit;
+import io.raftctl.api.status.Members;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ReadReply;

@@ -3,7 +3,7 @@ package io.raftctl.lab.cluster;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeDescription;

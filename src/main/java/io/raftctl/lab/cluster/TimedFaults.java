@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster;
 
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.ProcessIdentity;

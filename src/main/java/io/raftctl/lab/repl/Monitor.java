@@ -1,6 +1,6 @@
 package io.raftctl.lab.repl;
 
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.script.Cluster;
 import java.time.Duration;

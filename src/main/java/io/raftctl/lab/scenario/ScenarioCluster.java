@@ -1,8 +1,8 @@
 package io.raftctl.lab.scenario;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.Observation;
 import io.raftctl.lab.script.Cluster;
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.Nearest;

@@ -1,9 +1,9 @@
 package io.raftctl.lab.script;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.NodeSelector;
 import java.time.Duration;
 import java.util.Collection;

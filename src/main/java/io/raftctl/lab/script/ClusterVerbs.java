@@ -3,9 +3,9 @@ package io.raftctl.lab.script;
 import static io.raftctl.lab.script.Verb.Kind.NODES;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
 import io.raftctl.api.FaultLimits;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.NodeSelector;
 import io.raftctl.lab.cluster.MachineFaultsClient;
 import io.raftctl.lab.script.Cluster.Change;

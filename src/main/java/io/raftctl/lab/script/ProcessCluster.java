@@ -3,10 +3,10 @@ package io.raftctl.lab.script;
 import static io.raftctl.lab.script.Verb.Kind.NODES;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;

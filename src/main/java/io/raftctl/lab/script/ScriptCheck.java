@@ -1,10 +1,10 @@
 package io.raftctl.lab.script;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Observation;
 import io.raftctl.api.Problem;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.Observation;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -3,9 +3,9 @@ package io.raftctl.lab.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.lab.simulation.client.MembershipRequests;
 import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.client.SimulatedSession;

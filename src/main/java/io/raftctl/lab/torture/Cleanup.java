@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture;
 
-import io.raftctl.api.AtExit;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ReadReply;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Convergence;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Convergence;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.torture;
 
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.torture.nemesis.Nemesis;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.raftctl.lab.torture;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.Outcome;
 import io.raftctl.lab.linearizability.Checker;

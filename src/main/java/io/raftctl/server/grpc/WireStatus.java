@@ -1,7 +1,7 @@
 package io.raftctl.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.BlockedLinks;
-import io.raftctl.api.ClusterStatus;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;

@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Members;
+import io.raftctl.api.status.Members;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;

@@ -1,7 +1,7 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.BlockedLinks;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.raft.NodeId;
 import io.raftctl.transport.Link;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.raftctl.service.admin;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;

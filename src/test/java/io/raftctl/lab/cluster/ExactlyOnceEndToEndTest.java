@@ -2,7 +2,7 @@ package io.raftctl.lab.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Observation;
 import io.raftctl.api.TokenList;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.ClusterClient;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.torture.chart.ResponseTimeline;
 import io.raftctl.lab.torture.chart.RunClock;

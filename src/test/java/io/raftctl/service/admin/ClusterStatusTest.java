@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
-import io.raftctl.api.ClusterStatus;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.ClusterStatus;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
 import io.raftctl.security.ClientCredentials;

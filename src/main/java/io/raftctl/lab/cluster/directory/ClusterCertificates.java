@@ -1,8 +1,8 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
 import io.raftctl.api.Problem;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
-import io.raftctl.api.PrivateFiles;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.cluster.observed;
 
-import io.raftctl.api.Members;
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Members;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.NodeClient;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster.observed;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.NodeClient;
 import io.raftctl.security.ClientCredentials;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.page.explanation;
 
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.node.events.NodeState;
 import io.raftctl.node.events.Obstacle;
 import io.raftctl.raft.NodeId;

@@ -2,8 +2,8 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.NodeReport;
 import io.raftctl.api.Problem;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.ClientSession;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.simulation.node;
 
 import io.raftctl.api.Address;
-import io.raftctl.api.NodeReport;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.NodeConfig;
 import io.raftctl.lab.simulation.coverage.Mark;

@@ -1,7 +1,7 @@
 package io.raftctl.lab.torture.nemesis;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.FileErrors;
+import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.observed.NodeProbe;

@@ -1,8 +1,8 @@
 package io.raftctl.lab.torture.nemesis;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Members;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Members;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;

@@ -1,6 +1,6 @@
 package io.raftctl.lab.torture.nemesis;
 
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.raftctl.server.etcd.members;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftctl.api.FileReplacement;
+import io.raftctl.api.file.FileReplacement;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.admin.MemberAttributes;
 import io.raftctl.transport.grpc.RateLimitedLog;

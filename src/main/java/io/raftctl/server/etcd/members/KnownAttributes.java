@@ -2,7 +2,7 @@ package io.raftctl.server.etcd.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.NewNodeId;
-import io.raftctl.api.NodeReport;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
 import io.raftctl.service.admin.MemberAttributes;

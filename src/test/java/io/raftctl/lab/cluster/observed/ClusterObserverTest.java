@@ -2,8 +2,8 @@ package io.raftctl.lab.cluster.observed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.NodeReport;
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.security.ClientCredentials;

@@ -2,7 +2,7 @@ package io.raftctl.lab.torture.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.Observation;
+import io.raftctl.api.status.Observation;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;

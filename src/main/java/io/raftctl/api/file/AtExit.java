@@ -1,4 +1,4 @@
-package io.raftctl.api;
+package io.raftctl.api.file;
 
 /// An action that runs at the end of this process, unless it is unset before.
 public record AtExit(Thread work) {

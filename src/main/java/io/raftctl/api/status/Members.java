@@ -1,7 +1,9 @@
-package io.raftctl.api;
+package io.raftctl.api.status;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

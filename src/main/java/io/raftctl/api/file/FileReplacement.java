@@ -1,4 +1,4 @@
-package io.raftctl.api;
+package io.raftctl.api.file;
 
 import java.io.FileOutputStream;
 import java.io.IOException;

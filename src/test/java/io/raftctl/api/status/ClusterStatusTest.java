@@ -1,8 +1,9 @@
-package io.raftctl.api;
+package io.raftctl.api.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package io.raftctl.api;
+package io.raftctl.api.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,7 +1,8 @@
-package io.raftctl.api;
+package io.raftctl.api.status;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
 import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
 import java.util.Comparator;

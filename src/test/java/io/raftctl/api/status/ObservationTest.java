@@ -1,8 +1,8 @@
-package io.raftctl.api;
+package io.raftctl.api.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.Observation.Leader;
+import io.raftctl.api.status.Observation.Leader;
 import io.raftctl.raft.role.NodeRole;
 import java.util.List;
 import java.util.Set;

@@ -1,4 +1,4 @@
-package io.raftctl.api;
+package io.raftctl.api.file;
 
 import java.io.IOException;
 import java.io.OutputStream;

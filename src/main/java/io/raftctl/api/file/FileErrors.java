@@ -1,5 +1,8 @@
-package io.raftctl.api;
+package io.raftctl.api.file;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.Problem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,4 +1,4 @@
-package io.raftctl.api;
+package io.raftctl.api.status;
 
 import java.util.Collection;
 import java.util.Optional;

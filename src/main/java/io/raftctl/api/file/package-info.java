@@ -1,0 +1,5 @@
+/// Private files, their atomic replacement, and their errors in words. It imports only `api`.
+@NullMarked
+package io.raftctl.api.file;
+
+import org.jspecify.annotations.NullMarked;
