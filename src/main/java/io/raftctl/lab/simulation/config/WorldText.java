@@ -1,6 +1,7 @@
 package io.raftctl.lab.simulation.config;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.time.Millis;
 import io.raftctl.raft.RaftConfig.Features;
 import io.raftctl.raft.RaftConfig.Limits;
@@ -272,11 +273,8 @@ public final class WorldText {
   }
 
   private static FaultConfig fault(String word) {
-    Set<FaultConfig> all = EnumSet.allOf(FaultConfig.class);
-    return all.stream()
-        .filter(fault -> fault.word().equals(word))
-        .findFirst()
-        .orElseThrow(() -> invalid(word, "a fault", "choose from " + words(all)));
+    String hint = "choose from " + words(EnumSet.allOf(FaultConfig.class));
+    return Named.find(FaultConfig.values(), word).orElseThrow(() -> invalid(word, "a fault", hint));
   }
 
   private static ClusterException invalid(Object value, String expected, String hint) {
