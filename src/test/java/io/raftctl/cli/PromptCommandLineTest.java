@@ -207,6 +207,19 @@ class PromptCommandLineTest {
     }
   }
 
+  @Test
+  void certificatesOfACommandAreNotThoseOfTheNextOne(@TempDir Path folder) throws IOException {
+    CertificateAuthority.create(folder);
+    try (ScriptedNode plain = ScriptedNode.leader(_ -> ScriptedNode.done("OK"))) {
+      String endpoint = plain.endpoint().toString();
+      String withTls = " --timeout 1s -e " + endpoint + " --tls-ca " + folder.resolve("ca.crt");
+
+      assertThat(run("put a 1" + withTls, endpoint)).isNotZero();
+      assertThat(run("put a 1", endpoint)).as(said()).isZero();
+      assertThat(plain.count("POST /v1/submit")).isEqualTo(1);
+    }
+  }
+
   /// The node reads a request only from a client that presents a certificate of its authority.
   @Test
   void benchUsesTheCertificatesOfThePromptsCluster(@TempDir Path folder) throws IOException {
