@@ -10,36 +10,36 @@ import java.util.Locale;
 /// The text of a code is part of the JSON of nodes and commands (docs/reference/errors.md).
 public enum ErrorCode {
   /// The answer is no: a condition does not hold, or an expected state was not reached.
-  NEGATIVE(409, Status.ABORTED, 1),
+  NEGATIVE(409, Status.ABORTED, ExitCode.NEGATIVE),
   /// The command line is wrong.
-  USAGE(400, Status.INVALID_ARGUMENT, 2),
+  USAGE(400, Status.INVALID_ARGUMENT, ExitCode.USAGE),
   /// A node finds the request wrong; a retry does not help.
-  INVALID(400, Status.INVALID_ARGUMENT, 2),
+  INVALID(400, Status.INVALID_ARGUMENT, ExitCode.USAGE),
   /// There is no such node, key or route.
-  NOT_FOUND(404, Status.NOT_FOUND, 2),
+  NOT_FOUND(404, Status.NOT_FOUND, ExitCode.USAGE),
   /// The command is larger than a node accepts.
-  TOO_LARGE(413, Status.RESOURCE_EXHAUSTED, 2),
+  TOO_LARGE(413, Status.RESOURCE_EXHAUSTED, ExitCode.USAGE),
   /// The node or the cluster does not allow it.
-  DENIED(403, Status.PERMISSION_DENIED, 5),
+  DENIED(403, Status.PERMISSION_DENIED, ExitCode.DENIED),
   /// This node does not lead. It did nothing; another node may do it.
-  NOT_LEADER(421, Status.FAILED_PRECONDITION, 3),
+  NOT_LEADER(421, Status.FAILED_PRECONDITION, ExitCode.UNAVAILABLE),
   /// It could not be done in time; a retry is safe.
-  UNAVAILABLE(503, Status.UNAVAILABLE, 3),
+  UNAVAILABLE(503, Status.UNAVAILABLE, ExitCode.UNAVAILABLE),
   /// The request was cancelled before it was applied, and can never be applied.
-  CANCELLED(409, Status.ABORTED, 3),
+  CANCELLED(409, Status.ABORTED, ExitCode.UNAVAILABLE),
   /// The session has expired: this attempt can never be applied, but an earlier one may have been.
   /// For a read or a watch: its revision is compacted, or does not exist yet.
-  EXPIRED(410, Status.OUT_OF_RANGE, 3),
+  EXPIRED(410, Status.OUT_OF_RANGE, ExitCode.UNAVAILABLE),
   /// It may have been done, or may still be done later.
-  INDETERMINATE(504, Status.UNKNOWN, 4),
+  INDETERMINATE(504, Status.UNKNOWN, ExitCode.INDETERMINATE),
   /// A file, a port or a process of this machine has failed, or a node has failed.
-  FAILED(500, Status.INTERNAL, 6);
+  FAILED(500, Status.INTERNAL, ExitCode.FAILED);
 
   public final int httpStatus;
   public final Status grpcStatus;
-  public final int exitCode;
+  public final ExitCode exitCode;
 
-  ErrorCode(int httpStatus, Status grpcStatus, int exitCode) {
+  ErrorCode(int httpStatus, Status grpcStatus, ExitCode exitCode) {
     this.httpStatus = httpStatus;
     this.grpcStatus = grpcStatus;
     this.exitCode = exitCode;

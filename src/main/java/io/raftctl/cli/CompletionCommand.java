@@ -1,7 +1,7 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import picocli.CommandLine.Model.PositionalParamSpec;
 

@@ -1,8 +1,8 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.StandardOutput;
 import io.raftctl.process.RawText;

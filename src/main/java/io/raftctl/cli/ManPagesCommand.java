@@ -1,8 +1,8 @@
 package io.raftctl.cli;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.VersionCommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,13 +2,13 @@ package io.raftctl.cli;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.script.Nearest;
 import io.raftctl.lab.script.ProcessCluster;

@@ -46,6 +46,7 @@ public record Admission(
       throw caller.outsideOfKeys(); // Only a program knows the keys of its commands.
     }
     boolean isTyped = store != null && RequestFormat.isRequest(command);
+    // Parsing a text command costs time, so it is left out if no rule needs the keys.
     Request request = isTyped || isLimited ? KeyValueStore.requestOf(command) : null;
     if (request instanceof Request.Settings || request instanceof Request.Alarm) {
       throw RequestException.invalid("only a leader writes the settings of the store");

@@ -2,10 +2,10 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.cli.terminal.ExitCode;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;

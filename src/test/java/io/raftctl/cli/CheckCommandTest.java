@@ -2,8 +2,8 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

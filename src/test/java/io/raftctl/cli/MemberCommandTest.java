@@ -3,8 +3,8 @@ package io.raftctl.cli;
 import static io.raftctl.client.ScriptedNode.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Browser;
 import io.raftctl.testing.LongRun;

@@ -3,8 +3,8 @@ package io.raftctl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.CpuBound;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;

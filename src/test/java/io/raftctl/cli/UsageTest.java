@@ -3,10 +3,10 @@ package io.raftctl.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -77,7 +77,9 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @Test
     void exitCodesOfJavaAreDistinguished() throws Exception {
-      int[][] codes = {{0, 0}, {64, 0}, {65, 1}, {67, 3}, {70, 6}, {1, 6}, {3, 6}, {134, 134}};
+      int[][] codes = {
+        {0, 0}, {64, 0}, {65, 1}, {67, 3}, {70, 6}, {79, 15}, {1, 6}, {3, 6}, {134, 134}
+      };
       for (int[] code : codes) {
         Path java = fakeJavaHome("exit " + code[0]);
         ProcessRun run = raftctl("get", "k").with("RAFTCTL_JAVA_HOME", java.toString()).run();

@@ -14,7 +14,7 @@ class ErrorsReferenceTest {
   void pageListsAllCodesAndRefusals() throws IOException {
     List<String> codes =
         Stream.of(ErrorCode.values())
-            .map(it -> row("`" + it.text() + "`", it.httpStatus, it.grpcStatus, it.exitCode))
+            .map(it -> row("`" + it.text() + "`", it.httpStatus, it.grpcStatus, it.exitCode.code()))
             .toList();
     List<String> refusals =
         Stream.of(Refusal.values())

@@ -62,7 +62,7 @@ class NodeReferenceTest {
         .sorted(
             Comparator.comparing((Route route) -> route.pattern().replaceFirst(".* ", ""))
                 .thenComparing(Route::pattern))
-        .map(route -> row(code(route.pattern()), role(route.role()), code(route.parameters())))
+        .map(route -> row(code(route.pattern()), role(route), code(route.parameters())))
         .toList();
   }
 
@@ -70,6 +70,10 @@ class NodeReferenceTest {
     List<String> own =
         paths.keySet().stream().filter(it -> paths.get(it).equals(method.name())).sorted().toList();
     return row(code(method.name()), role(method.role()), code(own));
+  }
+
+  private static String role(Route route) {
+    return route.traits().contains(Route.Trait.WITHOUT_USER) ? "" : role(route.role());
   }
 
   @Test

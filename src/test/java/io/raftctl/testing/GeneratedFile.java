@@ -9,15 +9,15 @@ import java.nio.file.Path;
 
 /// Compares a committed file with the text that a test generates for it.
 ///
-/// With `-DPROPERTY=rewrite` the test writes the text into the file. Such a run always fails, so
-/// that no build passes with its own output. It writes nothing if the environment has the variable
-/// `CI`.
+/// With `-DPROPERTY=rewrite` the test writes the text into the file. A run that changes it fails,
+/// so that no build passes with its own output. It writes nothing if the environment has the
+/// variable `CI`.
 public final class GeneratedFile {
   private GeneratedFile() {}
 
   /// Fails if the file has another text, or if the system property asks to write it.
   public static void check(Path file, String text, String property) throws IOException {
-    if ("rewrite".equals(System.getProperty(property))) {
+    if ("rewrite".equals(System.getProperty(property)) && !text.equals(Files.readString(file))) {
       if (System.getenv("CI") != null) {
         fail("not rewritten, because the variable CI is set");
       }

@@ -1,11 +1,11 @@
 package io.raftctl.cli.bench;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.benchmark.ClusterLauncher;

@@ -2,9 +2,9 @@ package io.raftctl.cli.bench;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.ClusterTimes;
 import io.raftctl.lab.benchmark.CommandTimes;

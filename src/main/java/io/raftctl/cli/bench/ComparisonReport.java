@@ -3,9 +3,9 @@ package io.raftctl.cli.bench;
 import static io.raftctl.cli.bench.BenchReport.rounded;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.Comparison;
 import io.raftctl.lab.benchmark.LoadResult;

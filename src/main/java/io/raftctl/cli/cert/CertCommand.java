@@ -1,11 +1,11 @@
 package io.raftctl.cli.cert;
 
 import com.grack.nanojson.JsonArray;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;

@@ -2,9 +2,9 @@ package io.raftctl.cli.check;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.linearizability.Checker;

@@ -1,10 +1,10 @@
 package io.raftctl.cli.check;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.page.PageFile;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Operation;

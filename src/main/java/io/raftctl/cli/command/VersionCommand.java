@@ -1,7 +1,7 @@
 package io.raftctl.cli.command;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
 import java.io.InputStream;

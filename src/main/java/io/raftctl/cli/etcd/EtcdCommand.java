@@ -2,6 +2,7 @@ package io.raftctl.cli.etcd;
 
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
@@ -10,7 +11,6 @@ import io.raftctl.cli.command.VersionCommand;
 import io.raftctl.cli.node.ConsoleLog;
 import io.raftctl.cli.node.ForegroundNode;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.process.SystemdNotice;
 import io.raftctl.server.NodeServer;

@@ -1,11 +1,11 @@
 package io.raftctl.cli.explain;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;

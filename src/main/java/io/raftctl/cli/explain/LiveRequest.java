@@ -1,7 +1,7 @@
 package io.raftctl.cli.explain;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.RequestId;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Outcome.Done;

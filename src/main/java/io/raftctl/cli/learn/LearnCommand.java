@@ -1,6 +1,7 @@
 package io.raftctl.cli.learn;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.command.Options;
@@ -8,7 +9,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.learn.Course;

@@ -3,7 +3,7 @@ package io.raftctl.cli.local;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.script.ScriptCheck;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;

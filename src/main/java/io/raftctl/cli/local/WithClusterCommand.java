@@ -1,11 +1,11 @@
 package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.ClusterPlan;

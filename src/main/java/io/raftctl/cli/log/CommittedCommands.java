@@ -3,7 +3,7 @@ package io.raftctl.cli.log;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.cli.terminal.ExitCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.Reached;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.log.LogSource.LogRecord;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.raftctl.cli.log;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.raft.NodeId;
 import io.raftctl.storage.DataDirectory;

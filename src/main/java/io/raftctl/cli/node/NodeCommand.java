@@ -1,10 +1,10 @@
 package io.raftctl.cli.node;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.server.NodeServer;

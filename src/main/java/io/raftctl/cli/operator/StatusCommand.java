@@ -2,6 +2,7 @@ package io.raftctl.cli.operator;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.Table;
 import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
@@ -9,7 +10,6 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;

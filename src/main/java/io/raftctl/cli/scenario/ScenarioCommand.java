@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
 import io.raftctl.api.file.FileErrors;
@@ -12,7 +13,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.learn.Course;

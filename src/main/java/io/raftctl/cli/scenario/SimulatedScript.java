@@ -1,7 +1,7 @@
 package io.raftctl.cli.scenario;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.scenario.ScenarioCluster;
 import io.raftctl.lab.script.Interpreter;

@@ -3,10 +3,10 @@ package io.raftctl.cli.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.Syntax;
 import io.raftctl.cli.page.PageFile;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.learn.Lesson;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.scenario;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.page.PageFile;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.scenario.BuiltInScenarios;
 import io.raftctl.lab.scenario.BuiltInScenarios.Story;

@@ -1,9 +1,9 @@
 package io.raftctl.cli.simulate;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.scenario.StoryOptions;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.learn.LessonReader;
 import io.raftctl.lab.simulation.RuleSearch;

@@ -1,12 +1,12 @@
 package io.raftctl.cli.simulate;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.StoryOptions;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.Simulation;

@@ -2,8 +2,8 @@ package io.raftctl.cli.simulate;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.benchmark.CpuTime;
 import io.raftctl.lab.simulation.SimulationFailure;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.snapshot;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileReplacement;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.AdminClient.SnapshotStream;

@@ -1,10 +1,10 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.Submission;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.store.StoreClient;

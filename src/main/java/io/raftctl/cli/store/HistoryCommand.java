@@ -1,8 +1,8 @@
 package io.raftctl.cli.store;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;

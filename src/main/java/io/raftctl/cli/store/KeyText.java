@@ -2,8 +2,8 @@ package io.raftctl.cli.store;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.submit.Submission;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.server.routes.KeyJson;

@@ -2,13 +2,13 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.submit.InputValue;
 import io.raftctl.cli.submit.Submission;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.store.Leases;

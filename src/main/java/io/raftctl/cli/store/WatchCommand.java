@@ -2,12 +2,12 @@ package io.raftctl.cli.store;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.store.WatchFeed;

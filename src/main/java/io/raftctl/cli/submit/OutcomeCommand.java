@@ -2,13 +2,13 @@ package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;

@@ -4,6 +4,7 @@ import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
@@ -49,7 +50,7 @@ public record Report(Console console, boolean json) {
 
   public ExitCode fail(Problem problem) {
     say(problem.code().text(), problem.message(), problem.hint(), problem.requestId());
-    return ExitCode.of(problem.code().exitCode);
+    return problem.code().exitCode;
   }
 
   /// The command line is wrong.

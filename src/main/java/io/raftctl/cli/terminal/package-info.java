@@ -1,9 +1,8 @@
 /// The output of commands: data on standard output, everything else on standard error, and an exit
 /// code.
 ///
-/// [io.raftctl.cli.terminal.Console] holds the streams, [io.raftctl.cli.terminal.Report] writes
-/// text or JSON to them, [io.raftctl.cli.terminal.Wording] adapts the names of commands in
-/// messages, and [io.raftctl.cli.terminal.ExitCode] is the table of exit codes.
+/// [io.raftctl.cli.terminal.Console] holds the streams, and [io.raftctl.cli.terminal.Report] writes
+/// text or JSON to them. [io.raftctl.cli.terminal.Wording] adapts the names of commands.
 /// [io.raftctl.cli.terminal.TextInput] reads text in the usual encodings. The package uses neither
 /// picocli nor a command.
 @NullMarked

@@ -1,6 +1,7 @@
 package io.raftctl.cli.torture;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Durations;
 import io.raftctl.cli.command.Options;
@@ -8,7 +9,6 @@ import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.command.TlsOptions;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Endpoints;
 import io.raftctl.lab.Named;

@@ -2,11 +2,11 @@ package io.raftctl.cli.torture;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Table;
 import io.raftctl.cli.page.PageFile;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.linearizability.History;
 import io.raftctl.lab.linearizability.Verdict;

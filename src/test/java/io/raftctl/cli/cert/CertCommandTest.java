@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.testing.SmallDisk;

@@ -3,9 +3,9 @@ package io.raftctl.cli.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.store.OneNodeStore;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;

@@ -2,10 +2,10 @@ package io.raftctl.cli.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.testing.Etcd;
 import io.raftctl.testing.ProcessRun;

@@ -2,8 +2,8 @@ package io.raftctl.cli.learn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Lesson;
 import io.raftctl.lab.learn.Lesson.Question;

@@ -2,8 +2,8 @@ package io.raftctl.cli.learn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
-import io.raftctl.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

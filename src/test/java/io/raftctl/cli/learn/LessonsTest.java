@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.learn.Course;
 import io.raftctl.lab.learn.Glossary;

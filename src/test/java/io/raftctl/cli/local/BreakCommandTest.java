@@ -2,10 +2,10 @@ package io.raftctl.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;

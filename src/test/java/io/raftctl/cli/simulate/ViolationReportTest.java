@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.lab.simulation.BrokenWorld;
 import io.raftctl.testing.LongRun;
 import java.io.ByteArrayOutputStream;

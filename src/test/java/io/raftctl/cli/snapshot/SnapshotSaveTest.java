@@ -2,10 +2,10 @@ package io.raftctl.cli.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.cli.store.OneNodeStore;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;

@@ -1,8 +1,8 @@
 package io.raftctl.cli.store;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.NodeServer;

@@ -2,9 +2,9 @@ package io.raftctl.cli.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.Slow;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static io.raftctl.client.ScriptedNode.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.CommandSize;
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.security.Tokens;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.ExitCode;
 import io.raftctl.api.Problem;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.raftctl.lab.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.api.ExitCode;
 import io.raftctl.cli.Shell;
-import io.raftctl.cli.terminal.ExitCode;
 import io.raftctl.testing.Browser;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Slow;

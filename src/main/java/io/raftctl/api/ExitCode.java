@@ -1,8 +1,9 @@
-package io.raftctl.cli.terminal;
+package io.raftctl.api;
 
 import java.util.Arrays;
 
-/// The exit codes. Scripts rely on them, so they are never renumbered.
+/// The exit codes. Scripts rely on them, so they are never renumbered. The launcher passes on the
+/// codes up to 15.
 public enum ExitCode {
   /// Done, or true.
   DONE(0),
