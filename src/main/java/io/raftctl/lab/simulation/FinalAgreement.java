@@ -11,12 +11,12 @@ import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
 import io.raftctl.raft.RaftConfig.Features;
-import io.raftctl.raft.members.Configuration;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ final class FinalAgreement {
     long deadline = world.nowMicros() + micros;
     while (!reached()) {
       boolean late = world.nowMicros() >= deadline;
-      if (late && world.safety().isBlockedByLoss(latestMembers())) {
+      if (late && world.safety().hasLostEntry() && running().noneMatch(this::canBeElected)) {
         world.note("an entry is lost for good");
         world.coverage().reach(Mark.ENTRY_LOST);
         return false;
@@ -198,12 +198,11 @@ final class FinalAgreement {
     return recorded == null || recorded.equals(node.address().toString());
   }
 
-  /// The members by the most up-to-date log of all running nodes.
-  private Configuration latestMembers() {
-    return running()
-        .max(Comparator.comparing(Raft::last))
-        .map(Raft::members)
-        .orElse(Configuration.of(world.voters()));
+  private boolean canBeElected(Raft candidate) {
+    Predicate<NodeId> isNotAhead =
+        id ->
+            world.node(id).raft() instanceof Raft it && it.last().compareTo(candidate.last()) <= 0;
+    return world.safety().canBeElected(candidate.id(), candidate.members(), isNotAhead);
   }
 
   /// The leader of the latest term that has one, or null.

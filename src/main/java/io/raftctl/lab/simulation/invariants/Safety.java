@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the properties of Figure 3, and those that they depend on, after every step of every
@@ -204,22 +205,27 @@ public final class Safety {
         .anyMatch(disk -> !disk.getKey().equals(node) && disk.getValue().holdsWhole(id));
   }
 
-  /// Whether lost entries keep the voters from electing a leader: no member holds such an entry
-  /// whole, and the voters whose logs end before it are no majority. Voters do not count if they
-  /// have lost their disk or the snapshot before their log, or if their incarnation is not
-  /// recorded.
+  /// Whether a node that is not removed has an entry of which no member holds an intact copy.
+  public boolean hasLostEntry() {
+    return disks.keySet().stream()
+        .anyMatch(node -> !members().removed().contains(node) && knowsLostEntry(node));
+  }
+
+  /// Whether a node can get a majority in spite of damaged disks. Voters do not count if they have
+  /// a lost entry, have lost their disk or the snapshot before their log, or if their incarnation
+  /// is not recorded.
   ///
-  /// @param uncommitted the members by the most up-to-date log; they apply as long as no
-  ///   configuration is committed
-  public boolean isBlockedByLoss(Configuration uncommitted) {
-    Configuration now = members().voters().isEmpty() ? uncommitted : members();
-    return now.allVoters().stream().anyMatch(this::knowsLostEntry)
-        && !now.decided(
-            node ->
-                now.hasTrustedIncarnation(node)
-                    && !knowsLostEntry(node)
-                    && !disk(node).lacksSnapshot()
-                    && !lostDisks.containsKey(node));
+  /// @param members those in the candidate's log, which apply even if they are not committed (§6)
+  /// @param isNotAhead whether a voter runs, and its log is not newer than the candidate's
+  public boolean canBeElected(
+      NodeId candidate, Configuration members, Predicate<NodeId> isNotAhead) {
+    Predicate<NodeId> counts =
+        node ->
+            members.hasTrustedIncarnation(node)
+                && !knowsLostEntry(node)
+                && !disk(node).lacksSnapshot()
+                && !lostDisks.containsKey(node);
+    return counts.test(candidate) && members.decided(counts.and(isNotAhead));
   }
 
   private boolean knowsLostEntry(NodeId node) {

@@ -130,25 +130,21 @@ class LostEntriesTest {
   void lossBlocksAClusterIfTheOthersAreNoQuorum() {
     EntryId entry = new EntryId(1, 1);
     hold(entry, ONE);
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL))).isFalse();
-    assertThat(safety.isBlockedByLoss(Configuration.of(List.of(ONE)))).isTrue();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).isFalse();
+    assertThat(isBlockedByLoss(Configuration.of(List.of(ONE)))).isTrue();
     hold(entry, TWO);
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL))).isTrue();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).isTrue();
     safety.disk(THREE).synced(HardState.INITIAL, List.of(entry));
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL)))
-        .as("while a copy of it is whole")
-        .isFalse();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).as("while a copy of it is whole").isFalse();
   }
 
   /// Leaders do not count a voter that has lost its disk.
   @Test
   void nodeWithoutItsDiskDoesNotCount() {
     safety.lostDisk(THREE);
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL)))
-        .as("without any lost entry")
-        .isFalse();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).as("without any lost entry").isFalse();
     hold(new EntryId(1, 1), ONE);
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL))).isTrue();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).isTrue();
   }
 
   /// Leaders count only voters whose incarnation is recorded.
@@ -156,7 +152,7 @@ class LostEntriesTest {
   void unrecordedVoterDoesNotCount() {
     TreeMap<NodeId, Long> incarnations = new TreeMap<>(Map.of(ONE, 1L, TWO, 2L));
     hold(new EntryId(1, 1), ONE);
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL).recording(incarnations))).isTrue();
+    assertThat(isBlockedByLoss(Configuration.of(ALL).recording(incarnations))).isTrue();
   }
 
   /// A removed node may have the last intact copy, but it is not asked.
@@ -165,7 +161,7 @@ class LostEntriesTest {
     EntryId entry = new EntryId(1, 1);
     hold(entry, ONE);
     safety.disk(TWO).synced(HardState.INITIAL, List.of(entry));
-    assertThat(safety.isBlockedByLoss(Configuration.of(List.of(ONE)))).isFalse();
+    assertThat(isBlockedByLoss(Configuration.of(List.of(ONE)))).isFalse();
     TreeSet<NodeId> none = new TreeSet<>();
     TreeSet<NodeId> voters = new TreeSet<>(List.of(ONE));
     TreeSet<NodeId> removed = new TreeSet<>(List.of(TWO));
@@ -181,7 +177,7 @@ class LostEntriesTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 FormatVersion.FIRST));
-    assertThat(safety.isBlockedByLoss(Configuration.of(ALL))).isTrue();
+    assertThat(isBlockedByLoss(Configuration.of(ALL))).isTrue();
   }
 
   /// Lets a node hold an entry whose data are damaged.
@@ -225,5 +221,10 @@ class LostEntriesTest {
 
   private SegmentedLog open() {
     return DataDirectory.open(disk, "test", ONE, 7, new LogOptions(4096, Runnable::run));
+  }
+
+  private boolean isBlockedByLoss(Configuration members) {
+    return safety.hasLostEntry()
+        && ALL.stream().noneMatch(node -> safety.canBeElected(node, members, _ -> true));
   }
 }
