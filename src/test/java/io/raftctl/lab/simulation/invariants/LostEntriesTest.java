@@ -177,7 +177,7 @@ class LostEntriesTest {
                 new TreeMap<>(),
                 new TreeMap<>(),
                 FormatVersion.FIRST));
-    assertThat(isBlockedByLoss(Configuration.of(ALL))).isTrue();
+    assertThat(isBlockedByLoss(safety.members())).isTrue();
   }
 
   /// Lets a node hold an entry whose data are damaged.
