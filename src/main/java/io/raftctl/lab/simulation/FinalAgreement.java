@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -199,10 +198,9 @@ final class FinalAgreement {
   }
 
   private boolean canBeElected(Raft candidate) {
-    Predicate<NodeId> isNotAhead =
-        id ->
-            world.node(id).raft() instanceof Raft it && it.last().compareTo(candidate.last()) <= 0;
-    return world.safety().canBeElected(candidate.id(), candidate.members(), isNotAhead);
+    List<NodeId> notAhead =
+        running().filter(it -> it.last().compareTo(candidate.last()) <= 0).map(Raft::id).toList();
+    return world.safety().canBeElected(candidate.id(), candidate.members(), notAhead::contains);
   }
 
   /// The leader of the latest term that has one, or null.
