@@ -36,16 +36,17 @@ public final class PortTls {
 
   /// For a port that uses TLS.
   ///
-  /// @param asks whether clients may show a certificate
+  /// @param asksForCertificates whether clients may show a certificate
   /// @param alsoPlain whether plain text is accepted too, as while the cluster moves to TLS
   /// @param log takes a line when a connection is refused, at a limited rate
   public static PortTls of(
       TlsIdentity identity,
-      boolean asks,
+      boolean asksForCertificates,
       TlsVersion lowest,
       boolean alsoPlain,
       Consumer<String> log) {
-    return new PortTls(new TlsConnections(identity, asks, lowest, log), alsoPlain, log);
+    return new PortTls(
+        new TlsConnections(identity, asksForCertificates, lowest, log), alsoPlain, log);
   }
 
   /// For a port that uses plain text only.

@@ -53,14 +53,11 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
   }
 
   private static NamedFault fault(String word) {
-    for (NamedFault fault : NamedFault.values()) {
-      if (fault.word().equals(word)) {
-        return fault;
-      }
-    }
-    throw new IllegalArgumentException(
+    String refusal =
         "'%s' is not a nemesis; choose from %s, %s and %s"
-            .formatted(word, Named.choices(NamedFault.values()), ALL_WORD, NONE_WORD));
+            .formatted(word, Named.choices(NamedFault.values()), ALL_WORD, NONE_WORD);
+    return Named.find(NamedFault.values(), word)
+        .orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 
   /// The options for a command line, with a blank before each.

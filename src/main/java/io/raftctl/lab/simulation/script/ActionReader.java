@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.script;
 
+import io.raftctl.lab.Named;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
 import io.raftctl.lab.simulation.script.Action.Request;
 import io.raftctl.lab.simulation.time.Millis;
@@ -107,10 +108,7 @@ public final class ActionReader {
           new Request.Get(words.get(2), Consistency.valueOf(last.toUpperCase(Locale.ROOT)));
       default ->
           new Request.Store(
-              Stream.of(StoreRequest.values())
-                  .filter(kind -> kind.word().equals(last))
-                  .findFirst()
-                  .orElseThrow(IllegalArgumentException::new));
+              Named.find(StoreRequest.values(), last).orElseThrow(IllegalArgumentException::new));
     };
   }
 
