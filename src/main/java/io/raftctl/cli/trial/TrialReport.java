@@ -103,7 +103,7 @@ record TrialReport(Report report, Trial trial, Path folder) implements Trial.Lis
       return facts;
     }
     Requirement.Teaching rule = finding.rule.teaching().orElse(null);
-    boolean isPeriod = rule != null && rule.property().equals("Progress");
+    boolean isPeriod = rule != null && rule.isAboutProgress();
     long micros =
         isPeriod
             ? trial.outcomes.stream().mapToLong(Trial.Outcome::micros).sum()

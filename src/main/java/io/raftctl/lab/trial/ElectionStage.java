@@ -41,33 +41,33 @@ final class ElectionStage extends Script {
 
   /// The loser's requests arrive twice: after the votes, and after the heartbeats of the winner.
   private void splitVote() {
-    List<String> rivals = candidates(2);
+    List<String> rivals = elections.candidates(2);
     String winner = rivals.getLast();
-    collectVote(winner, network.nodes);
+    elections.collectVote(winner, network.nodes);
     network.pass(cluster.heartbeat / 4);
-    release(requestsOf(rivals.getFirst()));
+    release(elections.requestsOf(rivals.getFirst()));
     release(Packets.at(winner).but(CAMPAIGN).but(APPEND.inTerm(term)));
     observe(List.of());
-    repeat(requestsOf(rivals.getFirst()));
+    repeat(elections.requestsOf(rivals.getFirst()));
     release(REPLY);
     observe(List.of());
   }
 
   private void oneVoteTooFew() {
-    candidates(1);
+    elections.candidates(1);
     release(Packets.between(node, followers.subList(1, majority - 1)).but(CAMPAIGN.to(node)));
     observe(List.of());
     long since = network.now();
     if (!network.await(4 * patience, () -> !network.sent(since, CAMPAIGN.from(node)).isEmpty())) {
       String message = node + " got too few votes, and did not begin another election";
       throw new Finding(Requirement.ELECTION_TIMEOUT, node, message)
-          .with(network.sent(begin, requestsOf(node)));
+          .with(network.sent(begin, elections.requestsOf(node)));
     }
   }
 
   /// Requests of the old leader and of a lost election arrive in a later term, one on each link.
   private void oldRequests() {
-    elect(node, followers);
+    elections.elect(node, followers);
     observe(List.of());
     Packets old = APPEND.inTerm(term).or(VOTE.from(node).and(it -> it.term() <= term));
     HashSet<String> links = new HashSet<>();

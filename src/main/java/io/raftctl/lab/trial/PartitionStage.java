@@ -28,39 +28,39 @@ final class PartitionStage extends Script {
         new Situation("a heartbeat before a conflict", 3, logs, this::heartbeatBeforeConflict),
         new Situation("a candidate that lacks one entry", 3, logs, this::slightlyOlderLog),
         new Situation("Figure 8", 3, logs, this::figure8),
-        new Situation("random partitions", 2, true, this::randomPartitions));
+        new Situation("random partitions", 2, true, clients::randomPartitions));
   }
 
   private void shorterLog() {
     network.allowed = ALL.but(Packets.at(node));
-    write(leader, 4);
+    clients.write(leader, 4);
     observe(List.of());
-    timeOut(node);
+    elections.timeOut(node);
     campaign(node);
   }
 
   /// Lets a node with an old log ask all others, long enough that they miss their leader.
   private void campaign(String it) {
-    if (favor(it, network.nodes, 2 * cluster.timeout)) {
-      write(it, 2);
+    if (elections.favor(it, network.nodes, 2 * cluster.timeout)) {
+      clients.write(it, 2);
     }
   }
 
   private void deposedLeader() {
-    write(leader, 1);
+    clients.write(leader, 1);
     observe(List.of());
-    elect(node, followers);
-    write(node, 1);
-    ask(List.of(leader), "read");
+    elections.elect(node, followers);
+    clients.write(node, 1);
+    clients.ask(List.of(leader), "read");
   }
 
   /// The old leader has the longest log, but its last entries are of an old term (Figure 7f). It
   /// asks for votes, gets a request with a conflict, and at last shows what it has applied.
   private void conflictingLog() {
     network.allowed = ALL.but(ENTRIES);
-    send(7);
-    elect(node, followers);
-    write(node, 2);
+    clients.send(7);
+    elections.elect(node, followers);
+    clients.write(node, 2);
     long next = cluster.ledTerm();
     release(REPLY.or(VOTE.inTerm(next)).to(leader));
     network.allowed = network.allowed.or(ALL.from(leader).and(it -> it.term() <= next));
@@ -68,7 +68,7 @@ final class PartitionStage extends Script {
     long deposed = network.now();
     network.await(patience, () -> !network.sent(deposed, asks).isEmpty());
     campaign(leader);
-    electAnyBut(leader);
+    elections.electAnyBut(leader);
     readAtOldLeader();
   }
 
@@ -76,39 +76,39 @@ final class PartitionStage extends Script {
   /// They must not count as copies, and it must not apply them.
   private void heartbeatBeforeConflict() {
     network.allowed = ALL.but(ENTRIES);
-    send(4);
-    elect(node, followers);
+    clients.send(4);
+    elections.elect(node, followers);
     Packets heartbeats = Packets.at(node).but(ENTRIES).but(Packets.CAMPAIGN).but(APPEND.to(node));
     network.allowed =
         heartbeats.or(ENTRIES.and(Packets.between(node, followers.subList(1, majority - 1))));
     network.pass(cluster.heartbeat / 2);
     if (network.sent(begin, ENTRIES.from(node)).isEmpty()) { // Otherwise it has a no-op.
-      send(2);
+      clients.send(2);
       observe(allBut(node));
     }
     network.allowed = heartbeats.or(ENTRIES.from(node).but(ALL.to(leader)));
-    write(node, 1);
+    clients.write(node, 1);
     observe(List.of());
     readAtOldLeader();
   }
 
   private void readAtOldLeader() {
     cluster.settle();
-    elect(leader, network.nodes);
+    elections.elect(leader, network.nodes);
     cluster.settle();
-    ask(List.of(leader), "read");
+    clients.ask(List.of(leader), "read");
   }
 
   /// The other followers get one more entry just before a request for votes. So the candidate has
   /// passed its PreVote, and its log is only a little older.
   private void slightlyOlderLog() {
     network.allowed = ALL.but(ENTRIES);
-    send(1);
-    candidates(1);
+    clients.send(1);
+    elections.candidates(1);
     network.allowed = NONE;
     repeat(ENTRIES.but(ALL.to(node)));
     network.pass(cluster.heartbeat / 2);
-    collectVote(node, network.nodes);
+    elections.collectVote(node, network.nodes);
   }
 
   /// A new leader copies entries of the old one to a majority, but none of its own (Figure 8c).
@@ -118,9 +118,9 @@ final class PartitionStage extends Script {
     Packets held = majority > 2 ? NONE : YES.answering(Packets.reaching(first));
     network.allowed = Packets.between(leader, List.of(node)).but(held);
     network.ask(leader, "write", key);
-    confirm(2);
+    clients.confirm(2);
     await(followers, cluster.heartbeat, () -> false);
-    elect(node, followers);
+    elections.elect(node, followers);
     long next = cluster.ledTerm();
     // A request with an entry of the new term passes only if it will be refused.
     Packets fits =
@@ -133,12 +133,12 @@ final class PartitionStage extends Script {
         () -> holders(first).size() + 1 >= majority || !network.sent(begin, own).isEmpty();
     require(network.await(patience, isCopied), node + " did not copy the old entries");
     observe(List.of());
-    propose(1); // An entry of its own that only the leader has commits nothing either.
+    clients.propose(1); // An entry of its own that only the leader has commits nothing either.
     network.pass(cluster.heartbeat / 2);
     repeat(YES.answering(APPEND.inTerm(next)));
     observe(List.of());
     cluster.settle();
-    ask(network.nodes, "read");
+    clients.ask(network.nodes, "read");
   }
 
   private List<String> holders(long index) {

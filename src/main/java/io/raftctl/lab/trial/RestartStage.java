@@ -24,41 +24,41 @@ final class RestartStage extends Script {
   }
 
   private void afterVote() {
-    List<String> rivals = candidates(2);
-    var vote = collectVote(rivals.getLast(), allBut(rivals.getFirst()));
+    List<String> rivals = elections.candidates(2);
+    var vote = elections.collectVote(rivals.getLast(), allBut(rivals.getFirst()));
     List<String> voter = List.of(vote.orElseThrow(() -> new Missed("no node voted")).from);
     network.allowed = NONE;
     restart(voter);
-    collectVote(rivals.getFirst(), voter);
+    elections.collectVote(rivals.getFirst(), voter);
   }
 
   /// The node then gets no entries, so a refusal or its next request for votes shows its log.
   private void afterEntry() {
     network.allowed = Packets.at(node).or(ALL.but(ENTRIES));
-    confirm(1);
+    clients.confirm(1);
     network.pass(cluster.heartbeat / 2); // The next request must begin after the first entry.
-    confirm(1);
+    clients.confirm(1);
     long last = cluster.lastIndex();
     network.allowed =
         ALL.but(CAMPAIGN).but(ALL.to(node).and(it -> it.rpc.previous().index() != last));
     restart(List.of(node));
     observe(List.of());
-    timeOut(node);
+    elections.timeOut(node);
   }
 
   private void allNodes() {
-    ask(network.nodes, "write");
+    clients.ask(network.nodes, "write");
     restart(network.nodes);
     cluster.settle();
-    ask(network.nodes, "read");
+    clients.ask(network.nodes, "read");
   }
 
   private void randomRestarts() {
     for (String victim : List.of(leader, node, shuffled().getFirst())) {
       network.kill(victim);
-      work(1);
+      clients.work(1);
       network.start(List.of(victim));
-      work(1);
+      clients.work(1);
     }
   }
 

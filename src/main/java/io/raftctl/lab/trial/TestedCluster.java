@@ -31,7 +31,7 @@ public final class TestedCluster {
   /// The most times that a slow cluster gets more time to settle.
   private static final int ROUNDS_MAX = 10;
 
-  public final Network network;
+  final Network network;
 
   /// The longest election timeout that was seen, and the time between heartbeats, in microseconds.
   public long timeout = SECOND / 2;
@@ -40,18 +40,18 @@ public final class TestedCluster {
   public boolean isMeasured;
 
   /// False in the first stage, because a program may not handle clients yet.
-  public boolean hasClients;
+  boolean hasClients;
 
-  public TestedCluster(Network network) {
+  TestedCluster(Network network) {
     this.network = network;
   }
 
   /// Whether the messages show enough to choose a leader.
-  public boolean followsElections() {
+  boolean followsElections() {
     return network.dialect.knows(Rpc.Kind.VOTE, Rpc.Kind.VOTE_REPLY, Rpc.Kind.APPEND);
   }
 
-  public boolean followsLogs() {
+  boolean followsLogs() {
     boolean hasReplies = network.dialect.knows(Rpc.Kind.APPEND_REPLY);
     return followsElections() && hasReplies && network.judge.numbering.isKnown();
   }
@@ -79,7 +79,7 @@ public final class TestedCluster {
   }
 
   /// Watches the first election, and begins to judge.
-  public void recognize() {
+  void recognize() {
     boolean hasLeader = awaitFirstLeader();
     network.pass(SECOND / 5);
     network.dialect.endFirstElection();
@@ -136,7 +136,7 @@ public final class TestedCluster {
   }
 
   /// Sends the first writes, and learns from them how the program numbers its entries.
-  public void beginWrites() {
+  void beginWrites() {
     hasClients = true;
     try {
       settle();
@@ -150,7 +150,7 @@ public final class TestedCluster {
   /// Heals the network, and waits until a leader has all nodes as its followers.
   ///
   /// @throws io.raftctl.lab.trial.judge.Finding if the cluster makes no progress
-  public void settle() {
+  void settle() {
     network.allowed = ALL;
     long last = lastIndex();
     HashSet<String> tried = new HashSet<>();

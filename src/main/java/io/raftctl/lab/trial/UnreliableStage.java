@@ -42,16 +42,16 @@ final class UnreliableStage extends Script {
   /// not committed yet. The next request shows whether it has kept them.
   private void lateRequest() {
     network.allowed = Packets.at(node).or(ALL.but(ENTRIES)).but(CAMPAIGN);
-    confirm(1);
+    clients.confirm(1);
     long first = cluster.lastIndex();
     network.pass(cluster.heartbeat / 2); // The next request must begin after the first entry.
-    confirm(1);
+    clients.confirm(1);
     network.pass(cluster.heartbeat / 4);
     network.allowed = NONE; // A leader that learns of the late request may send the entries again.
     network.sent(begin, ENTRIES.to(node)).stream().limit(1).forEach(network::deliver);
     network.last(APPEND.to(node).and(it -> it.micros() < begin)).ifPresent(network::deliver);
     network.pass(cluster.heartbeat / 4);
-    propose(1);
+    clients.propose(1);
     Packets later = APPEND.to(node).and(it -> it.rpc.previous().index() > first).but(DELIVERED);
     Packet probe = expect(later, begin, List.of(), "the leader sent no further entry");
     network.deliver(probe);
@@ -60,21 +60,26 @@ final class UnreliableStage extends Script {
 
   /// One vote arrives several times, and the others arrive during the next election.
   private void lateVotes() {
-    candidates(1);
-    Packet vote = collectVote(node, network.nodes).orElseThrow(() -> new Missed("no node voted"));
+    elections.candidates(1);
+    Packet vote =
+        elections.collectVote(node, network.nodes).orElseThrow(() -> new Missed("no node voted"));
     Collections.nCopies(majority > 2 ? majority : 0, vote).forEach(network::deliver);
-    expect(VOTE.from(node).but(requestsOf(node)), begin, List.of(), node + " did not try again");
-    repeat(REPLY.answering(requestsOf(node)));
+    expect(
+        VOTE.from(node).but(elections.requestsOf(node)),
+        begin,
+        List.of(),
+        node + " did not try again");
+    repeat(REPLY.answering(elections.requestsOf(node)));
     observe(List.of());
   }
 
   /// Replies to earlier requests arrive, each twice, while new entries reach no follower.
   private void lateConfirmations() {
     network.allowed = ALL.from(leader);
-    confirm(1);
+    clients.confirm(1);
     network.pass(cluster.heartbeat / 2);
     network.allowed = NONE;
-    propose(3);
+    clients.propose(3);
     await(followers, cluster.heartbeat, () -> false);
     confirmLate(network.sent(begin, YES), followers);
   }
@@ -82,18 +87,18 @@ final class UnreliableStage extends Script {
   /// A leader gets a confirmation from its earlier term, for entries that were replaced since.
   private void oldConfirmation() {
     network.allowed = ALL.from(leader).to(node);
-    confirm(8);
+    clients.confirm(8);
     observe(followers);
     List<Packet> replies = network.sent(begin, YES.from(node));
     if (replies.size() > 1) {
       network.deliver(replies.getLast()); // The next term must not begin with this matchIndex.
     }
-    elect(followers.getLast(), allBut(leader, node));
-    write(followers.getLast(), 1);
+    elections.elect(followers.getLast(), allBut(leader, node));
+    clients.write(followers.getLast(), 1);
     cluster.settle();
-    elect(leader, allBut(node));
-    favor(leader, followers.subList(1, majority - 1), 0);
-    send(8);
+    elections.elect(leader, allBut(node));
+    elections.favor(leader, followers.subList(1, majority - 1), 0);
+    clients.send(8);
     confirmLate(replies, List.of());
   }
 
@@ -135,8 +140,8 @@ final class UnreliableStage extends Script {
     SplittableRandom dice = random.split();
     var usual = network.delays;
     network.delays = packet -> delays(packet, dice);
-    work(3);
-    randomPartitions();
+    clients.work(3);
+    clients.randomPartitions();
     network.delays = usual;
     network.allowed = ALL;
     network.pass(2 * cluster.timeout); // No late packet may disturb the next situation.

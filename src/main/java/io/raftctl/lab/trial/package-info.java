@@ -1,7 +1,8 @@
 /// Tests a Raft that somebody else has written for Maelstrom, and names the rule that it breaks.
 ///
 /// ```
-/// Trial -> ElectionStage, ... -> Script -> TestedCluster -> network -> judge -> wire
+/// Trial -> ElectionStage, ... -> Script, ClientMoves, ElectionMoves -> TestedCluster
+///       -> network -> judge -> wire
 /// ```
 ///
 /// Read [Trial] first, then a stage. A stage only stops, delays and repeats messages that the nodes

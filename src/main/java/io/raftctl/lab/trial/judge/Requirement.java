@@ -34,7 +34,12 @@ public enum Requirement implements Named {
   PROTOCOL;
 
   /// @param property the property that the rule protects
-  public record Teaching(String property, String lesson, String section, String text) {}
+  public record Teaching(String property, String lesson, String section, String text) {
+    /// Whether a finding is about a period without progress, and not about one step.
+    public boolean isAboutProgress() {
+      return property.equals("Progress");
+    }
+  }
 
   /// The row of `rules.txt`; empty for [#PROTOCOL].
   public Optional<Teaching> teaching() {
