@@ -53,7 +53,7 @@ public final class LearnCommand extends Subcommand {
     A lesson tells a situation, asks for your prediction, and runs a simulated
     cluster. Then it repeats the story without one rule of Raft, and ends with a
     task for you. Without a name, it goes on where you were. Answers can come from
-    standard input. Exit code 1 means that this input ended before the lesson.
+    standard input. Exit code 1 means that this input did not finish the lesson.
     -o json prints your answers and the outcome of the task. The lesson then
     appears on standard error, if that is a terminal.
     docs/learn/lessons.md says how to write a lesson.
@@ -177,7 +177,7 @@ public final class LearnCommand extends Subcommand {
           ? ExitCode.DONE
           : report.negative(
               "unfinished",
-              "the input ended before the lesson",
+              String.valueOf(left.getMessage()),
               "give a line for each question, and the lines of the task or 'skip'");
     } catch (CharacterCodingException e) {
       return report.misused("standard input is not valid UTF-8", TextInput.ADVICE);

@@ -29,7 +29,11 @@ final class LessonDialogue {
   }
 
   /// The student has left, or the input has ended.
-  static final class Left extends Exception {}
+  static final class Left extends Exception {
+    Left(String reason) {
+      super(reason);
+    }
+  }
 
   private static final List<String> LEAVING = List.of("quit", "exit");
 
@@ -203,7 +207,8 @@ final class LessonDialogue {
     out.flush();
     String line = input.next(prompt);
     if (line == null || LEAVING.contains(line.strip())) {
-      throw new Left();
+      throw new Left(
+          line == null ? "the input ended before the lesson" : "you have left the lesson");
     }
     return line.strip();
   }

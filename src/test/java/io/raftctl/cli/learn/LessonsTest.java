@@ -148,6 +148,15 @@ class LessonsTest {
   }
 
   @Test
+  void quitIsNotReportedAsTheEndOfTheInput() throws Exception {
+    Run left = run(List.of("quit"), "learn", "-o", "json");
+
+    assertThat(left.code()).isEqualTo(ExitCode.NEGATIVE);
+    assertThat(left.out()).contains("\"task\":\"open\"");
+    assertThat(left.err()).contains("you have left the lesson");
+  }
+
+  @Test
   void learnGoesOnWhereTheStudentWas() throws Exception {
     Lesson first = Course.lesson(Course.NAMES.getFirst());
 
