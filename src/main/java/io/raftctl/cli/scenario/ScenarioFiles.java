@@ -9,7 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files of scenarios and lessons.
+/// Reads the text files that users write for the laboratory, such as scenarios and lessons.
 public final class ScenarioFiles {
   private ScenarioFiles() {}
 

@@ -10,8 +10,8 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.page.PageFile;
+import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.trial.Trial;
 import io.raftctl.lab.trial.Trial.Stage;
@@ -20,7 +20,6 @@ import io.raftctl.lab.trial.network.Processes;
 import io.raftctl.lab.trial.wire.FieldNames;
 import io.raftctl.process.UserProgram;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -106,7 +105,7 @@ public final class TestRaftCommand extends Subcommand {
   private ExitCode test(List<String> words, Report report)
       throws IOException, InterruptedException {
     Path directory = report.console().directory();
-    FieldNames fields = fieldNames(directory);
+    FieldNames fields = fieldNames(report);
     PageFile file = PageFile.of(directory, page);
     Path folder = newFolder(directory);
     long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
@@ -148,17 +147,13 @@ public final class TestRaftCommand extends Subcommand {
     }
   }
 
-  private FieldNames fieldNames(Path directory) {
-    String file = names.getValue();
-    try {
-      return file == null
-          ? new FieldNames("")
-          : Options.parse(file, TextInput.read(directory.resolve(file)), FieldNames::new);
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage(file + " is not UTF-8 text", TextInput.ADVICE);
-    } catch (IOException e) {
-      throw FileErrors.failed("cannot read " + file, e);
+  private FieldNames fieldNames(Report report) throws IOException {
+    String file = Options.valueOr(names, "");
+    String text = file.isEmpty() ? "" : ScenarioFiles.read(file, report.console());
+    if (text == null) {
+      throw ClusterException.local("the file " + file + " does not exist", "check its name");
     }
+    return Options.parse(file, text, FieldNames::new);
   }
 
   /// Each run gets a new folder, because a node must not find the state of an earlier run.

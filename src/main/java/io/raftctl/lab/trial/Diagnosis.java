@@ -16,8 +16,10 @@ import io.raftctl.lab.trial.network.Call;
 import io.raftctl.lab.trial.network.Network;
 import io.raftctl.lab.trial.wire.Packet;
 import io.raftctl.lab.trial.wire.Packets;
+import io.raftctl.lab.trial.wire.Position;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +122,10 @@ record Diagnosis(TestedCluster cluster, Network network, long sinceMicros) {
     for (String node : cluster.behind(sinceMicros, cluster.lastIndex())) {
       List<Packet> replies = network.sent(middleMicros(), REPLY.from(node));
       boolean refuses = replies.size() > 1 && replies.stream().noneMatch(YES);
-      if (refuses || call == null || call.isDone()) {
+      Optional<Finding> loss = refuses ? truncation(replies.getLast()) : Optional.empty();
+      if (loss.isPresent()) {
+        return loss.get();
+      } else if (refuses || call == null || call.isDone()) {
         String act = refuses ? " has refused each AppendEntries of " : " has not caught up with ";
         return of(Requirement.LOG_REPAIR, leader, node + act + leader + period(), Packets.at(node));
       }
@@ -129,6 +134,26 @@ record Diagnosis(TestedCluster cluster, Network network, long sinceMicros) {
     String act = commits ? "committed entries, but acknowledged no write" : "committed no entry";
     return aboutClients(
         "the leader " + leader + " has " + (sent(ENTRIES).isEmpty() ? "sent no entry" : act));
+  }
+
+  /// A follower refuses forever the last entry that it has confirmed, and has accepted a shorter
+  /// request since. The judge cannot report a single such refusal, which a snapshot could explain.
+  private Optional<Finding> truncation(Packet refusal) {
+    Packets accepted = YES.from(refusal.from).inTerm(refusal.term());
+    Position lost = (refusal.answers(APPEND) ? refusal.request() : refusal).rpc.previous();
+    Packets whole = Packets.reaching(lost.index());
+    Packets confirms = it -> it.answers(whole) || it.rpc.matchIndex() >= lost.index();
+    Packet promise = network.last(accepted.answering(whole).and(confirms)).orElse(null);
+    Packets further = it -> it.answers(Packets.reaching(lost.index() + 1));
+    if (promise == null || network.last(accepted.and(further)).isPresent()) {
+      return Optional.empty();
+    }
+    String message =
+        refusal.from + " no longer had " + lost + " after it accepted a shorter request";
+    Finding finding = new Finding(Requirement.TRUNCATE_AT_CONFLICT, refusal.from, message);
+    return network.sent(promise.askedMicros(), accepted.answering(APPEND.but(whole))).stream()
+        .findFirst()
+        .map(late -> finding.with(promise).with(late.requests).with(late).with(refusal));
   }
 
   private Finding aboutClients(String fact) {

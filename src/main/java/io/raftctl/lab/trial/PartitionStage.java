@@ -15,6 +15,10 @@ import java.util.function.BooleanSupplier;
 
 /// Situations in which logs and leaders differ (§5.4, §8).
 final class PartitionStage extends Script {
+  /// Whether an attempt has kept a new leader's entries from a majority. Some leaders step down
+  /// then, so later attempts leave this step out.
+  private boolean hasWithheld;
+
   PartitionStage(TestedCluster cluster) {
     super(cluster);
   }
@@ -75,18 +79,21 @@ final class PartitionStage extends Script {
   /// The old leader accepts heartbeats, while the entries after `prevLogIndex` are still its own.
   /// They must not count as copies, and it must not apply them.
   private void heartbeatBeforeConflict() {
-    network.allowed = ALL.but(ENTRIES);
+    Packets news = ENTRIES.and(Packets.reaching(cluster.lastIndex() + 1));
+    network.allowed = ALL.but(news);
     clients.send(4);
     elections.elect(node, followers);
-    Packets heartbeats = Packets.at(node).but(ENTRIES).but(Packets.CAMPAIGN).but(APPEND.to(node));
+    Packets heartbeats = Packets.at(node).but(news).but(Packets.CAMPAIGN).but(APPEND.to(node));
     network.allowed =
-        heartbeats.or(ENTRIES.and(Packets.between(node, followers.subList(1, majority - 1))));
+        heartbeats.or(news.and(Packets.between(node, followers.subList(1, majority - 1))));
     network.pass(cluster.heartbeat / 2);
-    if (network.sent(begin, ENTRIES.from(node)).isEmpty()) { // Otherwise it has a no-op.
+    boolean hasNoOp = !network.sent(begin, news.from(node)).isEmpty();
+    if (!hasNoOp && !hasWithheld) {
       clients.send(2);
       observe(allBut(node));
+      hasWithheld = true;
     }
-    network.allowed = heartbeats.or(ENTRIES.from(node).but(ALL.to(leader)));
+    network.allowed = heartbeats.or(news.from(node).but(ALL.to(leader)));
     clients.write(node, 1);
     observe(List.of());
     readAtOldLeader();

@@ -28,6 +28,8 @@ final class ReplicationStage extends Script {
       network.await(patience, call::isAnswered);
       require(call.isDone(), "'" + call + "' got " + call.answer);
     }
+    network.clients.skipValue(key);
+    clients.ask(List.of(leader), "cas");
     clients.work(1);
   }
 

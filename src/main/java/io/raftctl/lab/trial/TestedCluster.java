@@ -88,7 +88,10 @@ public final class TestedCluster {
       throw new Diagnosis(this, network, 0).finding();
     }
     if (network.nodes.size() > 1) {
-      measureTimeout();
+      // The first time may include the slow start of a program, so the shorter of two counts.
+      timeout = measureTimeout();
+      settle();
+      timeout = Math.min(timeout, measureTimeout());
       settle();
       measureHeartbeat();
       isMeasured = true;
@@ -109,7 +112,7 @@ public final class TestedCluster {
   }
 
   /// Cuts all links, and waits until each follower begins to send.
-  private void measureTimeout() {
+  private long measureTimeout() {
     Packets asks = (followsElections() ? CAMPAIGN : ALL).but(ALL.from(leader()));
     network.allowed = NONE;
     long cut = network.last(DELIVERED).map(it -> it.deliveredMicros).orElse(0L);
@@ -119,14 +122,15 @@ public final class TestedCluster {
       int followers = network.nodes.size() - 1;
       boolean all =
           network.await(TIMEOUT_MAX, () -> network.senders(since, asks).size() == followers);
-      timeout = Math.clamp(all ? network.now() - cut : 2 * first, SECOND / 10, TIMEOUT_MAX);
+      return Math.clamp(all ? network.now() - cut : 2 * first, SECOND / 10, TIMEOUT_MAX);
     } else if (followsElections()) {
       throw new Diagnosis(this, network, since).noCandidate();
     }
+    return timeout;
   }
 
   private void measureHeartbeat() {
-    Packets link = ALL.from(leader()).to(leader().equals("n1") ? "n2" : "n1");
+    Packets link = ALL.from(leader()).to(leader().equals("n0") ? "n1" : "n0");
     long since = network.now();
     network.pass(timeout);
     long[] at = network.sent(since, link).stream().mapToLong(Packet::micros).toArray();
@@ -195,8 +199,14 @@ public final class TestedCluster {
     }
     long term = ledTerm();
     long last = lastIndex();
-    return network.await(timeout, () -> term() > term || behind(since, last).isEmpty())
-        && term() == term;
+    // A test after each message would be too slow for a leader that retries without a pause.
+    for (long end = network.now() + timeout; term() == term && network.now() < end; ) {
+      if (behind(since, last).isEmpty()) {
+        return true;
+      }
+      network.pass(heartbeat / 8);
+    }
+    return false;
   }
 
   /// The followers that have not accepted the leader's log up to an index. A program that has only
@@ -206,7 +216,7 @@ public final class TestedCluster {
     List<String> left = new ArrayList<>(network.nodes);
     left.remove(leader());
     left.removeAll(network.senders(since, YES.and(DELIVERED).answering(current)));
-    if (network.last(YES.answering(APPEND)).isEmpty() && !followsLogs()) {
+    if (!followsLogs() && network.last(YES.answering(APPEND)).isEmpty()) {
       network.sent(since, current.and(DELIVERED)).forEach(it -> left.remove(it.to));
     }
     return left;

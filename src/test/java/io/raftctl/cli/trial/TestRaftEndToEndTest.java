@@ -32,10 +32,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TestRaftEndToEndTest {
   private static final String INIT =
       "read -r line; echo"
-          + " '{\"src\":\"n1\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\",\"in_reply_to\":1}}';"
+          + " '{\"src\":\"n0\",\"dest\":\"c0\",\"body\":{\"type\":\"init_ok\",\"in_reply_to\":1}}';"
           + " ";
   private static final String TO_ITSELF =
-      "{\"src\":\"n1\",\"dest\":\"n1\",\"body\":{\"x\":\"%s\"}}";
+      "{\"src\":\"n0\",\"dest\":\"n0\",\"body\":{\"x\":\"%s\"}}";
 
   @TempDir private Path folder;
 
@@ -85,7 +85,7 @@ class TestRaftEndToEndTest {
             "raftctl learn split-votes");
     assertThat(run.out().lines()).allMatch(it -> it.length() <= 80);
     Path logs = folder.resolve(run.out().lines().toList().getLast().replaceFirst("logs +", ""));
-    assertThat(logs.toFile().list()).contains("n1.log", "messages.log", "run.html");
+    assertThat(logs.toFile().list()).contains("n0.log", "messages.log", "run.html");
   }
 
   @ParameterizedTest
@@ -97,8 +97,8 @@ class TestRaftEndToEndTest {
     assertThat(run.err().lines())
         .singleElement()
         .asString()
-        .startsWith("raftctl: n1 ")
-        .contains(expected, "; ", "n1.log")
+        .startsWith("raftctl: n0 ")
+        .contains(expected, "; ", "n0.log")
         .doesNotContain("\033");
   }
 
@@ -109,6 +109,13 @@ class TestRaftEndToEndTest {
             + "\\n' $x; sleep 0.05; done";
     return Stream.of(
         Arguments.of("echo 'KeyError: 3' >&2; exit 7", 3, "ended with code 7 after 'KeyError: 3'"),
+        Arguments.of(
+            "printf 'thread main panicked at a.rs:3\\nnote: x\\n' >&2; exit 101",
+            3,
+            "panicked at a.rs:3"),
+        Arguments.of(INIT + "printf '{%0200d,}\\n' 0; sleep 600", 1, "0,}'"),
+        Arguments.of(
+            "x=$(printf %1000000s); while :; do echo \"$x\"; done", 3, "exceeds 256 MiB in a run"),
         Arguments.of("sleep 600", 3, "did not answer 'init'"),
         Arguments.of(
             INIT + "printf '\\r\\n\\033[2Jhello\\n'; sleep 600",
@@ -123,6 +130,17 @@ class TestRaftEndToEndTest {
         Arguments.of(INIT + "read -r line; yes ''", 1, "exceeds 10,000 lines a second"),
         Arguments.of(INIT + large, 1, "16 MiB unread"),
         Arguments.of(INIT + "sleep 600", 1, "nor answered 'write"));
+  }
+
+  @Test
+  void longLogKeepsItsEnd() throws Exception {
+    ProcessRun run =
+        run("-n 1 -o json", List.of("sh", "-c", "(yes | head -c 100000000; echo last) >&2"));
+
+    Path logs = folder.resolve(Json.object(run.out()).getString("logs"));
+    assertThat(Files.readString(logs.resolve("n0.log")).endsWith("last\n")).isTrue();
+    assertThat(Files.size(logs.resolve("n0.log")) + Files.size(logs.resolve("n0.log.old")))
+        .isBetween(32L << 20, 64L << 20);
   }
 
   @Test

@@ -98,6 +98,32 @@ class TrialTest {
     assertThat(trial.finding.rule).isEqualTo(Requirement.OWN_TERM_COMMIT);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void truncationIsNamedEvenIfThreadsSwapTheRequests(int seed) throws InterruptedException {
+    var choices = Set.of(Trait.THREADS, Trait.LAZY, Trait.EMPTY_HEARTBEATS, Bug.ALWAYS_TRUNCATES);
+
+    assertThat(SimulatedPrograms.trial(choices, 5, 300, seed).finding.rule)
+        .isEqualTo(Requirement.TRUNCATE_AT_CONFLICT);
+  }
+
+  @Test
+  void wrongConfirmationIsFoundIfHeartbeatsRepeatAnEntry() throws InterruptedException {
+    var choices = Set.of(Trait.REPEATS_LAST_ENTRY, Bug.CONFIRMS_WHOLE_LOG);
+
+    assertThat(SimulatedPrograms.trial(choices, 5, 300, 1).finding.rule)
+        .isEqualTo(Requirement.MAJORITY_COMMIT);
+  }
+
+  @Test
+  void wrongCasIsFoundWithoutFaults() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Bug.CAS_IGNORES_VALUE), 1, 300, 1);
+
+    assertThat(trial.finding)
+        .hasMessageStartingWith("n0 answered 'cas")
+        .hasMessageContaining("from=3 to=4' with 'cas_ok'");
+  }
+
   @Test
   void unknownMessagesLeaveTheRunUndecided() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Set.of(Trait.OWN_NAMES), 3, 300, 1);

@@ -33,7 +33,7 @@ public final class Finding extends RuntimeException {
   }
 
   /// Adds a message to the proof, and the request that it answers.
-  Finding with(Packet sent) {
+  public Finding with(Packet sent) {
     return with(sent.requests.isEmpty() ? List.of(sent) : List.of(sent.requests.getLast(), sent));
   }
 

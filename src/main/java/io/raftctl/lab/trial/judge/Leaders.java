@@ -57,13 +57,23 @@ public final class Leaders {
     return votes.stream().filter(it -> it.micros() > sinceMicros && it.packet().is(kind)).toList();
   }
 
+  /// A term has no entries before its election, except for a dummy entry of term 1.
   void campaigned(Packet request) {
+    long term = request.term();
+    boolean isFirst = of(term) == null && campaign(request).isEmpty();
     requests.add(request);
+    if (isFirst
+        && term > 1
+        && request.rpc.last().term() == term
+        && dialect.knows(Rpc.Kind.APPEND)) {
+      String act = "gave its current term %s as lastLogTerm, although no entry has this term";
+      throw Requirement.UP_TO_DATE_VOTE.brokenBy(request, act, term);
+    }
   }
 
-  /// The first request for votes of the leader that has sent a message.
-  Optional<Packet> campaign(Packet append) {
-    return requests.stream().filter(VOTE.from(append.from).inTerm(append.term())).findFirst();
+  /// The first request for votes of the sender of a message, in its term.
+  Optional<Packet> campaign(Packet sent) {
+    return requests.stream().filter(VOTE.from(sent.from).inTerm(sent.term())).findFirst();
   }
 
   void delivered(Delivered step) {

@@ -36,6 +36,11 @@ public final class Clients {
     return ++keys;
   }
 
+  /// Makes the next `cas` of a key expect a value that was never written.
+  public void skipValue(int key) {
+    lastValues.merge(key, 1, Integer::sum);
+  }
+
   /// No value of a key is written twice, so a read names its write. A `cas` expects the value of
   /// the last write that was sent.
   Call begin(String node, String type, int key, long micros) {

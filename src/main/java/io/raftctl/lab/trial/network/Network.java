@@ -38,7 +38,9 @@ public final class Network {
 
   private record Planned(long micros, Packet packet, boolean isCopy) {}
 
+  /// Maelstrom counts from `n0`, and programs use the number as an index.
   public final List<String> nodes;
+
   public final Dialect dialect;
   public final Clients clients;
   public final List<Step> steps = new ArrayList<>();
@@ -63,7 +65,7 @@ public final class Network {
   private long lastMicros;
 
   public Network(int count, Programs programs, FieldNames names) {
-    this.nodes = IntStream.rangeClosed(1, count).mapToObj(it -> "n" + it).toList();
+    this.nodes = IntStream.range(0, count).mapToObj(it -> "n" + it).toList();
     this.programs = programs;
     this.dialect = new Dialect(names);
     this.clients = new Clients(count);

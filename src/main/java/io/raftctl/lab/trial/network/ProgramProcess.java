@@ -169,7 +169,8 @@ final class ProgramProcess {
     String end = process.isAlive() ? "closed its output" : "ended with code " + process.exitValue();
     List<String> lines = lastErrors.strip().lines().toList().reversed();
     Stream<String> errors =
-        lines.stream().filter(it -> it.matches("(panic|\\S*E(rror|xception)).*"));
+        lines.stream()
+            .filter(it -> it.matches("(panic|thread .* panicked|\\S*E(rror|xception)).*"));
     var last = Stream.concat(errors, lines.stream()).findFirst().map(Packet::excerpt);
     String words = last.map(it -> " after '" + it + "'").orElse("");
     return Finding.ofProtocol(node, end + words, "a node must run until it is killed");

@@ -1,5 +1,6 @@
 package io.raftctl.lab.trial.wire;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,7 +9,7 @@ import java.util.stream.Stream;
 
 /// The names that a program gives the fields of Figure 2.
 public final class FieldNames {
-  private final Map<String, String> given = new HashMap<>();
+  private final Map<String, List<String>> given = new HashMap<>();
   private final Map<String, List<Field>> known = new HashMap<>();
 
   /// @param text lines such as `prevLogIndex = before`. Other fields keep their usual spellings
@@ -17,10 +18,10 @@ public final class FieldNames {
     List<String> titles = Stream.of(Field.values()).map(it -> it.title).toList();
     for (String line : text.lines().map(it -> it.replaceFirst("#.*", "").strip()).toList()) {
       String[] parts = line.split("\\s*[=:]\\s*", -1);
-      if (parts.length == 2 && titles.contains(parts[0]) && parts[1].matches("\\S+")) {
-        given.put(parts[0], plain(parts[1]));
+      if (parts.length == 2 && titles.contains(parts[0]) && parts[1].matches("[^\\s,]+")) {
+        given.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(plain(parts[1]));
       } else if (!line.isEmpty()) {
-        String advice = "write FIELD = NAME, with one of " + String.join(", ", titles);
+        String advice = "write one FIELD = NAME a line, with one of " + String.join(", ", titles);
         throw new IllegalArgumentException("wrong line '" + Packet.excerpt(line) + "'; " + advice);
       }
     }
@@ -35,7 +36,7 @@ public final class FieldNames {
   private boolean isName(Field field, String name) {
     boolean isUsual =
         name.matches(field.spellings) || (field == Field.ENTRY_TERM && isName(Field.TERM, name));
-    return given.containsKey(field.title) ? name.equals(given.get(field.title)) : isUsual;
+    return given.containsKey(field.title) ? given.get(field.title).contains(name) : isUsual;
   }
 
   static String plain(String name) {

@@ -76,8 +76,9 @@ public final class Packet implements Step {
     return from + " > " + to + " " + rpc;
   }
 
-  /// The beginning of a program's text, without control characters.
+  /// The beginning and the end of a program's text, without control characters.
   public static String excerpt(String text) {
-    return Problem.oneLine(text.length() > 100 ? text.substring(0, 100) + "..." : text);
+    int end = text.length() - 30;
+    return Problem.oneLine(end > 70 ? text.substring(0, 70) + "..." + text.substring(end) : text);
   }
 }

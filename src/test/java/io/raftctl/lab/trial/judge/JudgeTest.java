@@ -162,6 +162,14 @@ class JudgeTest {
   }
 
   @Test
+  void fieldMayHaveSeveralNames() {
+    Dialect own = new Dialect(new FieldNames("term = cTerm\nterm = vTerm"));
+
+    assertThat(own.read(JsonData.of("type", "ask").and("cTerm", 3)).term()).isEqualTo(3);
+    assertThat(own.read(JsonData.of("type", "vote").and("vTerm", 4)).term()).isEqualTo(4);
+  }
+
+  @Test
   void firstOfTwoFormsOfRequestsIsThePreVote() {
     Dialect own = new Dialect(new FieldNames(""));
     JsonData request = JsonData.of("term", 1).and("lastLogIndex", 0).and("lastLogTerm", 0);

@@ -12,6 +12,7 @@ public enum Bug {
   TERM_GOES_BACK("rising-term"),
   ACCEPTS_OLD_TERM("old-term"),
   IGNORES_LOG_OF_CANDIDATE("up-to-date-vote"),
+  NAMES_CURRENT_TERM("up-to-date-vote"),
   COMPARES_ONLY_LENGTH("up-to-date-vote"),
   COMPARES_ONLY_LAST_TERM("up-to-date-vote"),
   IGNORES_PREDECESSOR("log-matching"),

@@ -181,7 +181,7 @@ final class SampleRaft {
           JsonData.of("type", isPreVote ? "pre_vote" : "request_vote")
               .and("term", isPreVote ? term + 1 : term)
               .and("last_log_index", lastIndex())
-              .and("last_log_term", termAt(lastIndex())));
+              .and("last_log_term", has(Bug.NAMES_CURRENT_TERM) ? term : termAt(lastIndex())));
     }
     count(id);
   }
@@ -227,7 +227,8 @@ final class SampleRaft {
       truncateAfter(commitIndex);
     }
     for (String peer : peers) {
-      nextIndex.put(peer, lastIndex() + 1);
+      nextIndex.put(
+          peer, has(Trait.REPEATS_LAST_ENTRY) ? Math.max(1, lastIndex()) : lastIndex() + 1);
       matchIndex.merge(peer, 0, has(Bug.KEEPS_MATCH_INDEX) ? Math::max : Math::min);
     }
     if (has(Trait.NO_OP)) {

@@ -30,6 +30,8 @@ public enum Trait {
   /// The fields stand in an object `payload`.
   NESTED,
   EMPTY_HEARTBEATS,
+  /// A new leader begins with its last entry, not after it.
+  REPEATS_LAST_ENTRY,
   /// All names are written backwards, so that nothing is recognized.
   OWN_NAMES
 }
