@@ -131,14 +131,6 @@ public record Checker(int threads, long bytesMax) {
     if (one instanceof Illegal first && other instanceof Illegal second) {
       return first.unexplained().end() <= second.unexplained().end() ? first : second;
     }
-    return rank(one) >= rank(other) ? one : other;
-  }
-
-  private static int rank(Verdict verdict) {
-    return switch (verdict) {
-      case Linearizable _ -> 0;
-      case Unknown _ -> 1;
-      case Illegal _ -> 2;
-    };
+    return other instanceof Illegal || one instanceof Linearizable ? other : one;
   }
 }
