@@ -7,6 +7,8 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.api.file.FileReplacement;
 import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.cli.command.Syntax;
+import io.raftctl.cli.local.PageOpener;
+import io.raftctl.cli.terminal.Console;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.simulation.observers.RunEvents;
 import io.raftctl.node.events.Event;
@@ -125,9 +127,11 @@ public final class PageFile {
     }
   }
 
-  /// The file; null until a page is written.
-  public @Nullable Path written() {
-    return isWritten ? file : null;
+  /// Shows the page in a browser, if it was written.
+  public void open(Console console) throws IOException {
+    if (isWritten) {
+      new PageOpener(console.env()).open(file);
+    }
   }
 
   /// Writes a page without users' values, which others may read.

@@ -7,7 +7,6 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
-import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.local.PageOpener;
@@ -175,31 +174,17 @@ public final class ScenarioCommand extends Subcommand {
       }
     }
     PageFile recorded = PageFile.of(directory, page);
-    return Options.isSet(open)
-        ? playAndOpen(lesson, recorded, report)
-        : playSimulated(lesson, recorded, report);
+    if (!Options.isSet(open)) {
+      return playSimulated(lesson, recorded, report);
+    }
+    PageFile shown = recorded != null ? recorded : pageToOpen(lesson, report.console());
+    return report.finish(playSimulated(lesson, shown, report), () -> shown.open(report.console()));
   }
 
-  private ExitCode playAndOpen(Lesson lesson, @Nullable PageFile named, Report report)
-      throws IOException {
-    PageOpener opener = new PageOpener(report.console().env());
+  private static PageFile pageToOpen(Lesson lesson, Console console) throws IOException {
+    String folder = new PageOpener(console.env()).folder().toString();
     String file = "run-" + Path.of(lesson.source()).getFileName() + ".html";
-    Path directory = report.console().directory();
-    PageFile recorded =
-        named != null
-            ? named
-            : PageFile.at(PageFile.folder(directory, opener.folder().toString()).resolve(file));
-    ExitCode code = playSimulated(lesson, recorded, report);
-    try {
-      Path written = recorded.written();
-      if (written != null) {
-        opener.open(written);
-      }
-      return code;
-    } catch (ClusterException e) {
-      ExitCode unopened = report.fail(e.problem());
-      return code == ExitCode.DONE ? unopened : code;
-    }
+    return PageFile.at(PageFile.folder(console.directory(), folder).resolve(file));
   }
 
   private ExitCode playSimulated(Lesson lesson, @Nullable PageFile recorded, Report report)
@@ -219,12 +204,8 @@ public final class ScenarioCommand extends Subcommand {
     }
     if (recorded != null && (code == ExitCode.DONE || recorded.hasEvents())) {
       String file = String.valueOf(Path.of(lesson.source()).getFileName());
-      try {
-        recorded.write(BuiltInScenarios.title(lesson.script(), file));
-      } catch (IOException e) {
-        ExitCode unwritten = report.fail(FileErrors.problem(e));
-        return code == ExitCode.DONE ? unwritten : code; // A failed script decides the exit code.
-      }
+      String title = BuiltInScenarios.title(lesson.script(), file);
+      return report.finish(code, () -> recorded.write(title));
     }
     return code;
   }

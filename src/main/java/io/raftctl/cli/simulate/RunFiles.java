@@ -18,35 +18,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In the history of several seeds, each key begins with `SEED/`, and the times continue from one
 /// seed to the next.
-final class RunFiles implements AutoCloseable {
-  private final @Nullable Path traceFile;
-  private final @Nullable Path historyFile;
-  private final @Nullable PrintWriter trace;
-  private final @Nullable PrintWriter history;
-  private final @Nullable PageFile page;
-  private final boolean alone;
+///
+/// @param alone whether there is one seed only
+record RunFiles(
+    @Nullable Lines trace, @Nullable Lines history, @Nullable PageFile page, boolean alone) {
+  /// A file that remembers a failed write for a later check.
+  static final class Lines extends PrintWriter {
+    private final Path file;
 
-  /// @param traceFile null for no trace
-  /// @param historyFile null for no history
-  /// @param page null for no page
-  /// @param alone whether there is one seed only
-  /// @throws IOException if a file cannot be written
-  RunFiles(
-      @Nullable Path traceFile, @Nullable Path historyFile, @Nullable PageFile page, boolean alone)
-      throws IOException {
-    this.page = page;
-    this.traceFile = traceFile;
-    this.historyFile = historyFile;
-    this.alone = alone;
-    trace = open(traceFile);
-    history = open(historyFile);
-  }
+    private Lines(Path file) throws IOException {
+      super(Files.newBufferedWriter(file, UTF_8));
+      this.file = file;
+    }
 
-  private static @Nullable PrintWriter open(@Nullable Path file) throws IOException {
-    try {
-      return file == null ? null : new PrintWriter(Files.newBufferedWriter(file, UTF_8));
-    } catch (IOException e) {
-      throw PageFile.unwritable(Objects.requireNonNull(file), e);
+    static @Nullable Lines open(@Nullable Path file) throws IOException {
+      try {
+        return file == null ? null : new Lines(file);
+      } catch (IOException e) {
+        throw PageFile.unwritable(Objects.requireNonNull(file), e);
+      }
     }
   }
 
@@ -70,26 +60,17 @@ final class RunFiles implements AutoCloseable {
       String prefix = alone ? "" : seed + "/";
       observers.history().lines(prefix, startMicros, endMicros).forEach(history::println);
     }
-    check(trace, traceFile);
-    check(history, historyFile);
+    check(trace);
+    check(history);
     if (page != null) {
       page.write("Simulated cluster, seed " + seed);
     }
   }
 
-  private static void check(@Nullable PrintWriter writer, @Nullable Path file) throws IOException {
-    if (writer != null && writer.checkError()) {
-      throw new IOException("cannot write " + file + ": the disk may be full; choose another file");
-    }
-  }
-
-  @Override
-  public void close() {
-    if (trace != null) {
-      trace.close();
-    }
-    if (history != null) {
-      history.close();
+  private static void check(@Nullable Lines lines) throws IOException {
+    if (lines != null && lines.checkError()) {
+      throw new IOException(
+          "cannot write " + lines.file + ": the disk may be full; choose another file");
     }
   }
 }

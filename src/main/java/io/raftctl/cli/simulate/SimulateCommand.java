@@ -158,9 +158,9 @@ public final class SimulateCommand extends Subcommand {
       }
     }
     PageFile recorded = PageFile.of(directory, page);
-    try (RunFiles records =
-        new RunFiles(file(report, trace), file(report, history), recorded, alone)) {
-      return run(report, wanted, records);
+    try (var traced = RunFiles.Lines.open(file(report, trace));
+        var operations = RunFiles.Lines.open(file(report, history))) {
+      return run(report, wanted, new RunFiles(traced, operations, recorded, alone));
     }
   }
 

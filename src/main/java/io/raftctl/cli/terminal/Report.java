@@ -9,6 +9,8 @@ import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
 import io.raftctl.api.Table;
+import io.raftctl.api.file.FileErrors;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the data and the errors of a command, as text or as JSON.
@@ -46,6 +48,24 @@ public record Report(Console console, boolean json) {
       case INVALID, NOT_FOUND, TOO_LARGE -> misused(problem.message(), problem.hint());
       default -> fail(problem);
     };
+  }
+
+  /// A step after the result of a run, such as the writing of its page.
+  public interface LastStep {
+    void run() throws IOException;
+  }
+
+  /// Runs a last step, and reports its failure. A failed run still decides the exit code.
+  public ExitCode finish(ExitCode result, LastStep step) {
+    ExitCode failure = ExitCode.DONE;
+    try {
+      step.run();
+    } catch (IOException e) {
+      failure = fail(FileErrors.problem(e));
+    } catch (ClusterException e) {
+      failure = fail(e.problem());
+    }
+    return result == ExitCode.DONE ? failure : result;
   }
 
   public ExitCode fail(Problem problem) {

@@ -1,6 +1,5 @@
 package io.raftctl.cli.trial;
 
-import static java.util.Objects.requireNonNull;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
@@ -8,7 +7,6 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.local.PageOpener;
 import io.raftctl.cli.page.PageFile;
 import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.terminal.Report;
@@ -120,20 +118,7 @@ public final class TestRaftCommand extends Subcommand {
     } finally {
       report.console().showProgress("");
     }
-    ExitCode verdict = output.print();
-    try {
-      writeFiles(output, file);
-      return verdict;
-    } catch (IOException e) {
-      return worse(verdict, report.fail(FileErrors.problem(e)));
-    } catch (ClusterException e) {
-      return worse(verdict, report.fail(e.problem()));
-    }
-  }
-
-  /// A broken rule decides the exit code, even if the page fails too.
-  private static ExitCode worse(ExitCode verdict, ExitCode page) {
-    return verdict == ExitCode.DONE ? page : verdict;
+    return report.finish(output.print(), () -> writeFiles(output, file));
   }
 
   private void writeFiles(TrialReport output, @Nullable PageFile given) throws IOException {
@@ -142,7 +127,7 @@ public final class TestRaftCommand extends Subcommand {
       PageFile file = given == null ? PageFile.at(output.folder().resolve("run.html")) : given;
       file.writeHtml(output.html());
       if (Options.isSet(open)) {
-        new PageOpener(output.report().console().env()).open(requireNonNull(file.written()));
+        file.open(output.report().console());
       }
     }
   }
