@@ -44,6 +44,7 @@ public enum Bug {
   SENDS_ONE_HEARTBEAT("heartbeats"),
   KEEPS_NEXT_INDEX("log-repair"),
   HANGS_AFTER_FIRST_ENTRY("protocol"),
+  COMMITS_ONLY_WITH_ALL("client-answer"),
   NEVER_COMMITS("client-answer");
 
   public final String rule;

@@ -363,7 +363,8 @@ final class SampleRaft {
     for (int index = lastIndex(); index > commitIndex && !has(Bug.NEVER_COMMITS); index--) {
       int wanted = index;
       long copies = 1 + matchIndex.values().stream().filter(it -> it >= wanted).count();
-      if (copies >= majority() - (has(Bug.COMMITS_WITH_MINORITY) ? 1 : 0)
+      int needed = has(Bug.COMMITS_ONLY_WITH_ALL) ? peers.size() + 1 : majority();
+      if (copies >= needed - (has(Bug.COMMITS_WITH_MINORITY) ? 1 : 0)
           && (termAt(has(Bug.CHECKS_TERM_OF_LAST_ENTRY) ? lastIndex() : index) == term
               || has(Bug.COMMITS_OLD_TERM))) {
         commit(index);
