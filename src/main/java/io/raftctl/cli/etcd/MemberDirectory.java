@@ -1,14 +1,16 @@
 package io.raftctl.cli.etcd;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.cli.log.ClusterRecovery;
-import io.raftctl.cli.snapshot.EtcdSnapshots;
+import io.raftctl.cli.snapshot.NewNode;
+import io.raftctl.cli.snapshot.RestoreNotes;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
+import io.raftctl.storage.offline.Survivor;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -117,7 +119,7 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
   String copy(String token, NodeId id) throws IOException {
     EtcdSnapshot.Content content = ofEtcd.content();
     String cluster = InitialMembers.legalName(token + "-" + RestoredDirectory.fingerprint(content));
-    var _ = EtcdSnapshots.into(data(), cluster, id, RestoreOptions.NONE, content);
+    var _ = new NewNode(data(), cluster, id, RestoreOptions.NONE).createFrom(content);
     if (!Files.exists(root().resolve(COPY), LinkOption.NOFOLLOW_LINKS)) {
       Files.createSymbolicLink(root().resolve(COPY), root().relativize(data()));
     }
@@ -142,7 +144,8 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     log.accept(problem + ", which are used; " + hint);
   }
 
-  /// Replaces the data by those of a new cluster, as `raftctl recover` makes them.
+  /// Replaces the data by those of a new cluster, as `raftctl recover` makes them. The revision and
+  /// the tokens stay the same.
   ///
   /// @return the folder that keeps the old data
   Path force(NodeId id) throws IOException {
@@ -153,22 +156,19 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
     }
     Path forced = sibling(old, FORCED);
     Path replaced = sibling(old, REPLACED);
-    delete(forced);
-    ClusterRecovery.keepingRevision(old, id, forced);
-    delete(replaced);
+    ClusterDirectory.deleteTree(forced);
+    try (FileDisk disk = FileDisk.openForReading(old)) {
+      disk.lockAgainstNodes();
+      try (Survivor survivor = Survivor.open(disk, 0)) {
+        NewNode node =
+            new NewNode(forced, NewNode.derivedCluster(survivor), id, RestoreOptions.NONE);
+        node.createFrom(survivor, RestoreNotes.of(survivor, node.changes()).access());
+      }
+    }
+    ClusterDirectory.deleteTree(replaced);
     rename(old, replaced);
     rename(forced, old);
     return replaced;
-  }
-
-  private static void delete(Path folder) throws IOException {
-    if (Files.exists(folder)) {
-      try (Stream<Path> files = Files.walk(folder)) {
-        for (Path file : files.toList().reversed()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 
   private static void rename(Path from, Path to) throws IOException {

@@ -2,7 +2,7 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
-import io.raftctl.cli.snapshot.EtcdSnapshots;
+import io.raftctl.cli.snapshot.NewNode;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.cluster.LocalCluster;
@@ -39,13 +39,14 @@ record RestoredCluster(Path file, String name, RestoreOptions changes, Report re
       EtcdSnapshot.Content ofEtcd = SnapshotFiles.requireIntact(file, name);
       for (NodeDescription node : cluster.nodes()) {
         if (ofEtcd == null) {
-          restore(cluster.cluster(), node);
+          try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
+            newNode(cluster, node).createFrom(input, name);
+          }
         } else {
-          EtcdSnapshots.into(
-              node.data(), cluster.cluster(), new NodeId(node.id()), changes, ofEtcd);
+          newNode(cluster, node).createFrom(ofEtcd);
         }
       }
-      SnapshotFiles.notes(cluster.nodes().getFirst().data(), changes).warn(report);
+      newNode(cluster, cluster.nodes().getFirst()).notes().warn(report);
     } catch (NoSuchFileException e) {
       throw ClusterException.local("there is no file " + name, "check the name after --restore");
     } catch (SnapshotDamagedException e) {
@@ -57,9 +58,7 @@ record RestoredCluster(Path file, String name, RestoreOptions changes, Report re
     }
   }
 
-  private void restore(String cluster, NodeDescription node) throws IOException {
-    try (InputStream input = new BufferedInputStream(Files.newInputStream(file))) {
-      SnapshotFiles.into(node.data(), cluster, new NodeId(node.id()), changes, input, name);
-    }
+  private NewNode newNode(ClusterDescription cluster, NodeDescription node) {
+    return new NewNode(node.data(), cluster.cluster(), new NodeId(node.id()), changes);
   }
 }

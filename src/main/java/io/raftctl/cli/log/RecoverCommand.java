@@ -5,7 +5,7 @@ import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.node.NewNode;
+import io.raftctl.cli.snapshot.NewNode;
 import io.raftctl.cli.snapshot.RestoreFlags;
 import io.raftctl.cli.snapshot.RestoreNotes;
 import io.raftctl.cli.terminal.Report;
@@ -73,8 +73,8 @@ public final class RecoverCommand extends Subcommand {
       return report.misused("--give-up " + first + " names no entry", "the first one is entry 1");
     }
     String called = cluster.getValue();
-    String name = called == null ? null : NewNode.cluster(called);
-    NodeId id = NewNode.id(node);
+    String name = called == null ? null : NewNode.parseCluster(called);
+    NodeId id = NewNode.parseId(node);
     Path oldDirectory = report.console().directory().resolve(source);
     Path newDirectory = report.console().directory().resolve(target);
     // A dry run writes no files, so it checks the new directory only if --data-dir names one.
@@ -89,22 +89,25 @@ public final class RecoverCommand extends Subcommand {
       try (Survivor survivor = Survivor.open(disk, first == null ? 0 : first)) {
         survivor.requireOther(name);
         long committed = committed(survivor);
-        String newName = name == null ? ClusterRecovery.derivedName(survivor) : name;
+        String newName = name == null ? NewNode.derivedCluster(survivor) : name;
         RestoreNotes notes = RestoreNotes.of(survivor, changes.chosen());
-        ClusterRecovery plan = new ClusterRecovery(survivor, newName, id, notes);
+        NewNode plan = new NewNode(newDirectory, newName, id, changes.chosen());
         if (!dry) {
-          plan.writeTo(newDirectory);
+          plan.createFrom(survivor, notes.access());
         } else if (chosen && Files.exists(newDirectory)) {
           try (FileDisk used = FileDisk.openForReading(newDirectory)) {
             DataDirectory.requireNone(used);
           }
         }
         if (report.json()) {
-          report.line(json(plan, committed, dry, newDirectory));
+          JsonObject json = json(survivor, plan, committed, dry);
+          notes.addTo(json);
+          report.line(json);
         } else if (dry) {
-          printDryRun(plan, committed, report);
+          printDryRun(survivor, plan, committed, report);
+          notes.lines().forEach(report::line);
         } else {
-          printRecovered(plan, source, target, report);
+          printRecovered(survivor, plan, notes, target, report);
         }
         return ExitCode.DONE;
       }
@@ -129,22 +132,21 @@ public final class RecoverCommand extends Subcommand {
     return known[0];
   }
 
-  private static void printRecovered(
-      ClusterRecovery plan, String source, String target, Report report) {
-    Survivor survivor = plan.survivor();
+  private void printRecovered(
+      Survivor survivor, NewNode plan, RestoreNotes notes, String target, Report report) {
+    String source = from.getValue();
     report.line(
         "recovered %s: node %s of cluster %s begins in term %d with entries up to %d"
             .formatted(
                 source, plan.id(), plan.cluster(), survivor.newTerm(), survivor.last().index()));
-    plan.notes().lines().forEach(report::line);
+    notes.lines().forEach(report::line);
     report.line(
         "start it with: raftctl node --cluster %s --id %s --data-dir %s"
             .formatted(plan.cluster(), plan.id(), target));
     report.line("if the new cluster has several nodes, add --peers with all of them");
   }
 
-  private static void printDryRun(ClusterRecovery plan, long committed, Report report) {
-    Survivor survivor = plan.survivor();
+  private static void printDryRun(Survivor survivor, NewNode plan, long committed, Report report) {
     long last = survivor.last().index();
     long base = survivor.base().index();
     DataDirectory.Identity old = survivor.identity();
@@ -169,28 +171,23 @@ public final class RecoverCommand extends Subcommand {
     report.line(
         "new        cluster %s, which refuses the nodes of the old one; node %s, term %d"
             .formatted(plan.cluster(), plan.id(), survivor.newTerm()));
-    plan.notes().lines().forEach(report::line);
   }
 
-  private static JsonObject json(ClusterRecovery plan, long committed, boolean dry, Path target) {
-    Survivor survivor = plan.survivor();
-    JsonObject json =
-        JsonData.of("dryRun", dry)
-            .and("cluster", plan.cluster())
-            .and("id", plan.id().value())
-            .and("dataDir", target.toAbsolutePath().normalize().toString())
-            .and("term", survivor.newTerm())
-            .and("fromCluster", survivor.identity().cluster())
-            .and("fromId", survivor.identity().node().value())
-            .and("fromTerm", survivor.term())
-            .and("termLost", survivor.lostHardState())
-            .and("snapshotIndex", survivor.base().index())
-            .and("committedIndex", committed)
-            .and("lastIndex", survivor.last().index())
-            .and("lastTerm", survivor.last().term())
-            .and("doubtfulEntries", survivor.last().index() - committed)
-            .and("givenUpIndex", survivor.givenUp());
-    plan.notes().addTo(json);
-    return json;
+  private static JsonObject json(Survivor survivor, NewNode plan, long committed, boolean dry) {
+    return JsonData.of("dryRun", dry)
+        .and("cluster", plan.cluster())
+        .and("id", plan.id().value())
+        .and("dataDir", plan.directory().toAbsolutePath().normalize().toString())
+        .and("term", survivor.newTerm())
+        .and("fromCluster", survivor.identity().cluster())
+        .and("fromId", survivor.identity().node().value())
+        .and("fromTerm", survivor.term())
+        .and("termLost", survivor.lostHardState())
+        .and("snapshotIndex", survivor.base().index())
+        .and("committedIndex", committed)
+        .and("lastIndex", survivor.last().index())
+        .and("lastTerm", survivor.last().term())
+        .and("doubtfulEntries", survivor.last().index() - committed)
+        .and("givenUpIndex", survivor.givenUp());
   }
 }

@@ -3,7 +3,7 @@
 ///
 /// [io.raftctl.cli.log.LogCommand] is the command line of `log`, and each action has a class of its
 /// own. The actions never change a directory. A `LogSource` is the log of a directory or of a
-/// running node. `ClusterRecovery` does the work of `recover` and of `etcd --force-new-cluster`.
+/// running node. `recover` creates a [io.raftctl.cli.snapshot.NewNode].
 @NullMarked
 package io.raftctl.cli.log;
 

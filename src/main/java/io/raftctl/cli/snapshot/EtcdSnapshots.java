@@ -1,20 +1,10 @@
 package io.raftctl.cli.snapshot;
 
-import io.raftctl.node.snapshot.AppliedState;
-import io.raftctl.raft.EntryId;
-import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.server.etcd.file.HeapRoom;
 import io.raftctl.statemachine.access.AccessFormat;
 import io.raftctl.statemachine.access.UserTable;
-import io.raftctl.statemachine.session.SessionLimits;
-import io.raftctl.statemachine.session.SessionMachine;
-import io.raftctl.statemachine.session.SessionTable;
-import io.raftctl.storage.FileDisk;
-import io.raftctl.storage.RestoreOptions;
-import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotFormat;
 import io.raftctl.storage.snapshot.SnapshotReader;
 import io.raftctl.store.keyspace.KeySpace;
@@ -26,13 +16,10 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Converts between the snapshots of etcd and those of raftctl. The keys pass through memory.
-public final class EtcdSnapshots {
-  /// The log of a cluster that begins with the keys of etcd continues after this entry.
-  private static final EntryId LAST = new EntryId(1, 1);
+final class EtcdSnapshots {
 
   private EtcdSnapshots() {}
 
@@ -59,20 +46,6 @@ public final class EtcdSnapshots {
       return EtcdSnapshot.read(copy, name);
     } finally {
       Files.delete(copy);
-    }
-  }
-
-  /// Creates the directory of one node with these keys and users.
-  public static Snapshot into(
-      Path target, String cluster, NodeId id, RestoreOptions changes, EtcdSnapshot.Content content)
-      throws IOException {
-    var state =
-        new SessionMachine.State(
-            content.keys(), new SessionTable(SessionLimits.DEFAULT), content.access(LAST.index()));
-    try (FileDisk disk = FileDisk.open(target)) {
-      long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      return new Restore(disk, cluster, id, incarnation, changes)
-          .from(LAST, new AppliedState(LAST, new byte[0], state)::write);
     }
   }
 

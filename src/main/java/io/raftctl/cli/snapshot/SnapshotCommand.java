@@ -6,6 +6,7 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -92,6 +93,9 @@ public final class SnapshotCommand extends Subcommand {
               + name
               + " --cluster new --id 1 --data-dir new/1");
     }
-    return files.restore(name, directory, node, called, changes.chosen());
+    Path target = report.console().directory().resolve(directory);
+    return files.restore(
+        name,
+        new NewNode(target, NewNode.parseCluster(called), NewNode.parseId(node), changes.chosen()));
   }
 }

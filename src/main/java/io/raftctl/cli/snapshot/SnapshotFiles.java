@@ -5,17 +5,11 @@ import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Table;
-import io.raftctl.cli.node.NewNode;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Snapshot;
-import io.raftctl.raft.members.NodeIncarnation;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
 import io.raftctl.storage.DataDirectory;
-import io.raftctl.storage.FileDisk;
-import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.StorageException;
-import io.raftctl.storage.offline.Survivor;
 import io.raftctl.storage.snapshot.Restore;
 import io.raftctl.storage.snapshot.SnapshotDamagedException;
 import io.raftctl.storage.snapshot.SnapshotReader;
@@ -27,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,22 +68,14 @@ public record SnapshotFiles(Report report) {
             .and("intact", true));
   }
 
-  ExitCode restore(
-      String name, String directory, String node, String called, RestoreOptions changes)
-      throws IOException {
-    Path target = report.console().directory().resolve(directory);
-    String cluster = NewNode.cluster(called);
-    NodeId id = NewNode.id(node);
+  ExitCode restore(String name, NewNode node) throws IOException {
     try (BufferedInputStream input = open(name)) {
       EtcdSnapshot.Content ofEtcd = EtcdSnapshots.read(input, file(name), name);
       if (ofEtcd == null && !name.equals("-")) {
-        requireRestorable(name, cluster); // Before the directory is touched.
+        requireRestorable(name, node.cluster()); // Before the directory is touched.
       }
-      Snapshot snapshot =
-          ofEtcd == null
-              ? into(target, cluster, id, changes, input, name)
-              : EtcdSnapshots.into(target, cluster, id, changes, ofEtcd);
-      printRestored(snapshot, notes(target, changes), name, target, id, cluster);
+      Snapshot snapshot = ofEtcd == null ? node.createFrom(input, name) : node.createFrom(ofEtcd);
+      printRestored(snapshot, name, node);
       return ExitCode.DONE;
     } catch (SnapshotDamagedException e) {
       return report.failed(String.valueOf(e.getMessage()), DAMAGED_HINT);
@@ -122,44 +107,21 @@ public record SnapshotFiles(Report report) {
     }
   }
 
-  private void printRestored(
-      Snapshot snapshot, RestoreNotes notes, String name, Path target, NodeId id, String cluster) {
+  private void printRestored(Snapshot snapshot, String name, NewNode node) throws IOException {
+    RestoreNotes notes = node.notes();
     if (report.json()) {
       JsonObject json =
-          JsonData.of("cluster", cluster)
-              .and("id", id.value())
-              .and("dataDir", target.toAbsolutePath().normalize().toString())
+          JsonData.of("cluster", node.cluster())
+              .and("id", node.id().value())
+              .and("dataDir", node.directory().toAbsolutePath().normalize().toString())
               .and("index", snapshot.last().index());
       notes.addTo(json);
       report.line(json);
     } else {
       report.line(
           "restored %s: node %s of cluster %s begins after index %d"
-              .formatted(name, id, cluster, snapshot.last().index()));
+              .formatted(name, node.id(), node.cluster(), snapshot.last().index()));
       notes.lines().forEach(report::line);
-    }
-  }
-
-  /// The notes about a directory that was just restored.
-  public static RestoreNotes notes(Path target, RestoreOptions changes) throws IOException {
-    try (FileDisk disk = FileDisk.openForReading(target);
-        Survivor data = Survivor.open(disk, 0)) {
-      return RestoreNotes.of(data, changes);
-    }
-  }
-
-  /// Restores one node's directory.
-  public static Snapshot into(
-      Path target,
-      String cluster,
-      NodeId id,
-      RestoreOptions changes,
-      InputStream input,
-      String name)
-      throws IOException {
-    try (FileDisk disk = FileDisk.open(target)) {
-      long incarnation = NodeIncarnation.draw(new SplittableRandom());
-      return new Restore(disk, cluster, id, incarnation, changes).from(input, name);
     }
   }
 
