@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
@@ -92,16 +91,35 @@ public final class ElectCommand extends Subcommand {
     if (Options.isSet(observe)) {
       return observe(words, store, report);
     }
-    OptionalInt code = OptionalInt.empty();
+    int code = campaign(words, store, report);
+    if (code != 0) {
+      exit.accept(code);
+    }
+    return ExitCode.DONE;
+  }
+
+  /// Takes part in elections until the command ends by itself, and returns its exit code.
+  private int campaign(List<String> words, StoreClient store, Report report)
+      throws InterruptedException {
+    Bytes seen = Bytes.of(Options.valueOr(value, String.valueOf(ProcessHandle.current().pid())));
+    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
+    OnLost action = OnLost.of(onLost);
+    String warning = "this host no longer leads '" + name.getValue() + "'";
     Candidate last = null;
-    while (code.isEmpty()) {
-      try (Candidacy candidacy = new Candidacy(candidate(store))) {
-        if (last != null) {
-          last.revokeIfLost();
+    while (true) {
+      try {
+        Candidate candidate = new Candidate(name.getValue(), seen, time, store);
+        try (GuardedCommand guarded = new GuardedCommand(candidate, action)) {
+          if (last != null) {
+            last.revokeIfLost();
+          }
+          last = candidate;
+          candidate.awaitVictory(null);
+          GuardedCommand.End end = guarded.run(words, warning, report);
+          if (!end.lost() || action.ignores()) {
+            return end.exitCode();
+          }
         }
-        last = candidacy.candidate();
-        candidacy.candidate().awaitVictory(null);
-        code = lead(words, candidacy, report);
       } catch (ClusterException e) {
         boolean isTemporary = e.is(ErrorCode.UNAVAILABLE) || e.is(ErrorCode.INDETERMINATE);
         // Before the first candidacy, the addresses may be wrong. Later they are known to be right,
@@ -112,29 +130,6 @@ public final class ElectCommand extends Subcommand {
         Thread.sleep(PAUSE_MILLIS);
       }
     }
-    if (code.getAsInt() != 0) {
-      exit.accept(code.getAsInt());
-    }
-    return ExitCode.DONE;
-  }
-
-  /// Runs the command of the elected host.
-  ///
-  /// @return its exit code; empty if the host takes part in the next election
-  private OptionalInt lead(List<String> words, Candidacy candidacy, Report report)
-      throws InterruptedException {
-    OnLost action = OnLost.of(onLost);
-    String warning = "this host no longer leads '" + name.getValue() + "'";
-    GuardedCommand.End end = new GuardedCommand(candidacy, action).run(words, warning, report);
-    return end.lost() && !action.ignores() ? OptionalInt.empty() : OptionalInt.of(end.exitCode());
-  }
-
-  /// Makes this host a candidate.
-  private Candidate candidate(StoreClient store) {
-    String text = value.getValue();
-    Bytes seen = Bytes.of(text == null ? String.valueOf(ProcessHandle.current().pid()) : text);
-    Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
-    return new Candidate(name.getValue(), seen, time, store);
   }
 
   private ExitCode observe(List<String> words, StoreClient store, Report report)

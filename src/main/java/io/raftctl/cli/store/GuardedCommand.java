@@ -1,6 +1,7 @@
 package io.raftctl.cli.store;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Candidate;
@@ -13,13 +14,17 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Runs a command for a client that holds a lock or has won an election, and does what `--on-lost`
 /// says as soon as the client's key is lost.
-final class GuardedCommand {
+///
+/// [#close] deletes the key. If a signal ends the process, the key is deleted too, but only after
+/// the command was ended.
+final class GuardedCommand implements AutoCloseable {
   /// The time in which a program such as an editor restores the terminal after Ctrl-Z.
   private static final long STOP_DELAY_NANOS = 200_000_000;
 
   private final Candidate candidate;
-  private final CommandRun command;
   private final OnLost onLost;
+  final CommandRun command = new CommandRun();
+  private final AtExit atExit = new AtExit("leave", this::leaveAtExit);
   private final AtomicBoolean suspended = new AtomicBoolean();
 
   /// Whether the command has ended. A later loss has no effect.
@@ -34,10 +39,10 @@ final class GuardedCommand {
   /// @param lost whether the key was lost while the command ran
   record End(int exitCode, boolean lost) {}
 
-  GuardedCommand(Candidacy candidacy, OnLost onLost) {
-    this.candidate = candidacy.candidate();
-    this.command = candidacy.command();
+  GuardedCommand(Candidate candidate, OnLost onLost) {
+    this.candidate = candidate;
     this.onLost = onLost;
+    boolean _ = atExit.set(); // Otherwise the command does not start, and the lease ends by itself.
   }
 
   /// Runs the command until it ends.
@@ -115,6 +120,20 @@ final class GuardedCommand {
     suspended.set(false);
     if (!(candidate.isLost() && onLost.kills())) {
       Signal.CONT.sendTo(processes);
+    }
+  }
+
+  /// Deletes the key once the command and all processes that it has started have ended.
+  void leaveAtExit() {
+    command.end();
+    candidate.close();
+  }
+
+  /// Deletes the key. The command must have ended.
+  @Override
+  public void close() {
+    if (atExit.unset()) {
+      candidate.close();
     }
   }
 }

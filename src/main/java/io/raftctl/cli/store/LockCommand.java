@@ -66,19 +66,18 @@ public final class LockCommand extends Subcommand {
     }
     StoreClient store = new StoreClient(client.client(report.console()));
     Duration time = Options.valueOr(ttl, Duration.ofSeconds(10));
+    OnLost action = OnLost.of(onLost);
+    Candidate candidate = new Candidate(name.getValue(), Bytes.EMPTY, time, store);
     int code;
-    try (Candidacy candidacy =
-        new Candidacy(new Candidate(name.getValue(), Bytes.EMPTY, time, store))) {
-      Candidate candidate = candidacy.candidate();
+    try (GuardedCommand guarded = new GuardedCommand(candidate, action)) {
       if (!candidate.awaitVictory(wait.getValue())) {
         return report.negative(
             "locked",
             "the lock '" + name.getValue() + "' is not free",
             "try again, or give a longer --wait");
       }
-      OnLost action = OnLost.of(onLost);
       String warning = "the lock '" + name.getValue() + "' was lost";
-      GuardedCommand.End end = new GuardedCommand(candidacy, action).run(words, warning, report);
+      GuardedCommand.End end = guarded.run(words, warning, report);
       code = end.lost() && action.kills() ? LOST : end.exitCode();
     }
     if (code != 0) {

@@ -2,7 +2,7 @@
 ///
 /// ```
 /// commands                  -> client.store.StoreClient
-/// LockCommand, ElectCommand -> Candidacy      -> client.store.Candidate
+/// LockCommand, ElectCommand -> client.store.Candidate
 ///                           -> GuardedCommand: runs a program, and acts if the key is lost
 /// ```
 ///

@@ -483,23 +483,21 @@ class LockCommandTest {
     Endpoints endpoints = Endpoints.find(List.of(), console.env(), folder);
     StoreClient client =
         new StoreClient(new ClusterClient(endpoints, Duration.ofSeconds(10), new ClientSession()));
-    Candidacy candidacy =
-        new Candidacy(new Candidate("k", Bytes.EMPTY, Duration.ofSeconds(10), client));
+    Candidate candidate = new Candidate("k", Bytes.EMPTY, Duration.ofSeconds(10), client);
+    GuardedCommand guarded = new GuardedCommand(candidate, new OnLost(true, null));
     String program =
         "exec 2>/dev/null; trap 'sleep 0.5; touch k-clean; exit' TERM; touch k;"
             + " while :; do sleep 0.05; done";
-    candidacy
-        .command()
-        .start(
-            List.of("sh", "-c", "sh -c \"$PROGRAM\"; true"), Map.of("PROGRAM", program), console);
+    guarded.command.start(
+        List.of("sh", "-c", "sh -c \"$PROGRAM\"; true"), Map.of("PROGRAM", program), console);
     awaitFile("k");
-    CompletableFuture<Void> hook = CompletableFuture.runAsync(candidacy.command()::end);
-    candidacy.leaveAtExit();
+    CompletableFuture<Void> hook = CompletableFuture.runAsync(guarded.command::end);
+    guarded.leaveAtExit();
 
     assertThat(folder.resolve("k-clean")).exists();
     assertThat(keys("k/")).isEmpty();
     hook.get();
-    candidacy.close(); // Removes its shutdown hook.
+    guarded.close(); // Removes its shutdown hook.
   }
 
   /// `lock` uses this exit code for a lost lock.
