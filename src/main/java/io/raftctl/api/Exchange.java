@@ -63,8 +63,6 @@ public final class Exchange {
   private final String path;
   private final byte @Nullable [] body;
   private final Deadline deadline;
-  private final boolean streams;
-  private final Map<String, String> headers;
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
   /// Changes from UNSENT to SENT before the byte that completes the request is written, or to
@@ -82,56 +80,37 @@ public final class Exchange {
   private volatile boolean cutShort;
   private volatile boolean tooLarge;
 
-  private Exchange(
+  // Both are set before the start.
+  private Map<String, String> headers = Map.of();
+  private boolean streams;
+
+  /// Prepares a POST of JSON, or a GET if there is no body.
+  public Exchange(
       Address node,
       ClientCredentials credentials,
       String path,
-      Map<String, String> headers,
       byte @Nullable [] body,
-      Deadline deadline,
-      boolean streams) {
+      Deadline deadline) {
     this.node = node;
     this.credentials = credentials;
     this.path = path;
-    this.headers = headers;
     this.body = body;
     this.deadline = deadline;
-    this.streams = streams;
   }
 
-  /// Starts a POST of JSON, or a GET if there is no body.
-  public static Exchange start(
-      Address node,
-      ClientCredentials credentials,
-      String path,
-      byte @Nullable [] body,
-      Deadline deadline) {
-    return new Exchange(node, credentials, path, Map.of(), body, deadline, false).started();
+  public Exchange withHeaders(Map<String, String> further) {
+    headers = further;
+    return this;
   }
 
-  /// The same, with further headers.
-  public static Exchange start(
-      Address node,
-      ClientCredentials credentials,
-      String path,
-      Map<String, String> headers,
-      byte[] body,
-      Deadline deadline) {
-    return new Exchange(node, credentials, path, headers, body, deadline, false).started();
-  }
-
-  /// The same, for an answer that is read while it arrives. The time until the deadline applies
+  /// Starts an exchange whose answer is read while it arrives. The time until the deadline applies
   /// again to each read.
-  public static Exchange stream(
-      Address node,
-      ClientCredentials credentials,
-      String path,
-      byte @Nullable [] body,
-      Deadline deadline) {
-    return new Exchange(node, credentials, path, Map.of(), body, deadline, true).started();
+  public Exchange stream() {
+    streams = true;
+    return start();
   }
 
-  private Exchange started() {
+  public Exchange start() {
     Thread.ofPlatform().daemon().name("exchange with " + node).start(this::run);
     return this;
   }

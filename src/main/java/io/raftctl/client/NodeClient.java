@@ -164,12 +164,12 @@ public record NodeClient(
   }
 
   private Exchange.Result exchange(String path, byte @Nullable [] body) {
-    return Exchange.start(address, credentials, path, body, deadline).await();
+    return new Exchange(address, credentials, path, body, deadline).start().await();
   }
 
   /// Sends a request that may safely arrive twice.
   public <T> T read(String path, JsonObject request, Parser<T> parser) {
-    Exchange exchange = Exchange.start(address, credentials, path, bytes(request), end);
+    Exchange exchange = new Exchange(address, credentials, path, bytes(request), end).start();
     Exchange.Result result = exchange.await(deadline.remaining());
     if (exchange.isCutShort()) {
       throw ClusterException.unavailable(
@@ -189,14 +189,14 @@ public record NodeClient(
 
   /// Requests an answer that is read while it arrives. The caller closes it.
   public InputStream stream(String path, byte[] body) {
-    return body(Exchange.stream(address, credentials, path, body, deadline).await());
+    return body(new Exchange(address, credentials, path, body, deadline).stream().await());
   }
 
   /// A snapshot of the node's state. A state machine may need long for it, and sends nothing
   /// meanwhile. So it has until [#end], as long as the node answers requests for its status.
   InputStream snapshot() {
     String path = "/v1/snapshot?timeoutMillis=" + Math.max(1, end.remaining().toMillis());
-    Exchange exchange = Exchange.stream(address, credentials, path, null, end);
+    Exchange exchange = new Exchange(address, credentials, path, null, end).stream();
     while (!exchange.endsWithin(SILENCE_MAX) && !end.isOver()) {
       if (!Survey.answers(address, credentials) && !exchange.result().isDone()) {
         return body(exchange.giveUp(address + " does not answer"));

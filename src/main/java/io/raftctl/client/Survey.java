@@ -189,7 +189,7 @@ final class Survey<T> implements AutoCloseable {
   }
 
   private void ask(Address node) {
-    Exchange exchange = Exchange.start(node, credentials, path, null, deadline);
+    Exchange exchange = new Exchange(node, credentials, path, null, deadline).start();
     started.add(exchange);
     pending++;
     var _ = exchange.result().thenAccept(result -> arrivals.add(new Arrival(node, result)));

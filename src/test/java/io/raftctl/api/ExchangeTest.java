@@ -57,7 +57,8 @@ class ExchangeTest {
       Deadline deadline = Deadline.after(Duration.ofSeconds(5));
       for (byte[] body : new byte[][] {null, BODY, null, BODY}) {
         assertThat(
-                Exchange.start(node.endpoint(), ClientCredentials.NONE, "/v1/x", body, deadline)
+                new Exchange(node.endpoint(), ClientCredentials.NONE, "/v1/x", body, deadline)
+                    .start()
                     .await())
             .isInstanceOf(Exchange.Answered.class);
       }
@@ -82,12 +83,13 @@ class ExchangeTest {
     try (ScriptedNode node = ScriptedNode.start(_ -> new Reply.Close())) {
       Address exposed = new Address("0.0.0.0", node.endpoint().port());
       assertThat(
-              Exchange.start(
+              new Exchange(
                       exposed,
                       credentials,
                       "/v1/submit",
                       BODY,
                       Deadline.after(Duration.ofSeconds(5)))
+                  .start()
                   .await())
           .isEqualTo(
               failed(
@@ -123,7 +125,8 @@ class ExchangeTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Address endpoint = new Address("127.0.0.1", server.getLocalPort());
       Deadline deadline = Deadline.after(Duration.ofMinutes(10));
-      Exchange exchange = Exchange.start(endpoint, ClientCredentials.NONE, "/v1/x", null, deadline);
+      Exchange exchange =
+          new Exchange(endpoint, ClientCredentials.NONE, "/v1/x", null, deadline).start();
       try (Socket socket = server.accept()) {
         String begun = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{\r\n";
         socket.getOutputStream().write(begun.getBytes(UTF_8));
@@ -188,8 +191,9 @@ class ExchangeTest {
   }
 
   private static Result post(Address endpoint, byte[] body, Duration timeout) {
-    return Exchange.start(
+    return new Exchange(
             endpoint, ClientCredentials.NONE, "/v1/submit", body, Deadline.after(timeout))
+        .start()
         .await();
   }
 

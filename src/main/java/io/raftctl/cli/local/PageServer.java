@@ -1,11 +1,11 @@
 package io.raftctl.cli.local;
 
-import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Exchange;
+import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
 import io.raftctl.cli.page.EventRecording;
 import io.raftctl.lab.cluster.LocalCluster;
@@ -143,8 +143,7 @@ final class PageServer implements Routes, AutoCloseable {
       throw new RequestException(
           ErrorCode.NEGATIVE, "cannot %s node %s: it is %s".formatted(action, id, state), "");
     }
-    return RouteResponse.json(
-        200, JsonWriter.string().object().value("node", id).value("state", state).end().done());
+    return RouteResponse.ok(JsonData.of("node", id).and("state", state));
   }
 
   private static State stateAfter(String action) {
@@ -176,7 +175,7 @@ final class PageServer implements Routes, AutoCloseable {
       Deadline deadline = Deadline.after(cluster.description().stretched(ANSWER_MAX));
       Address node = Address.parseEndpoint(address);
       Exchange exchange =
-          Exchange.start(node, cluster.credentials(), request.path(), body, deadline);
+          new Exchange(node, cluster.credentials(), request.path(), body, deadline).start();
       switch (exchange.await()) {
         case Exchange.Answered answer when only != null || answer.status() != NOT_LEADER -> {
           return new RouteResponse(answer.status(), "application/json", answer.body());

@@ -12,7 +12,6 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import java.time.Duration;
-import java.util.Map;
 
 /// Passes a request on to the client port of another node, and returns its answer. A page can send
 /// requests only to the server that it came from, so this server asks the other nodes for it.
@@ -28,9 +27,8 @@ final class PassedRequest {
   static RouteResponse post(
       Address to, ClientCredentials own, RouteRequest request, Caller caller, Duration atMost) {
     Deadline deadline = Deadline.after(atMost.plus(ANSWER_MAX));
-    Map<String, String> headers = RequestClient.onBehalfOf(caller);
-    return switch (Exchange.start(to, own, request.path(), headers, request.body(), deadline)
-        .await()) {
+    Exchange exchange = new Exchange(to, own, request.path(), request.body(), deadline);
+    return switch (exchange.withHeaders(RequestClient.onBehalfOf(caller)).start().await()) {
       case Exchange.Answered answer ->
           new RouteResponse(answer.status(), "application/json", answer.body());
       case Exchange.Failed(Problem lost) when lost.code() == ErrorCode.INDETERMINATE ->
