@@ -397,7 +397,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     try {
       stream.writeTo(new StreamedBody(codec, sender, chunked));
       ctx.executor().execute(() -> finish(NO_BYTES));
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       ctx.close(); // The last chunk is missing, so the client sees that the body is incomplete.
     }
   }

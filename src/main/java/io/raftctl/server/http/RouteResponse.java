@@ -36,7 +36,7 @@ public record RouteResponse(
   /// Writes a body.
   @FunctionalInterface
   public interface Stream {
-    void writeTo(OutputStream target) throws IOException;
+    void writeTo(OutputStream target) throws IOException, InterruptedException;
 
     /// Called instead of [#writeTo] if the client takes no body.
     default void close() {}
@@ -82,7 +82,7 @@ public record RouteResponse(
 
   private record CheckedStream(Stream whole, Runnable check) implements Stream {
     @Override
-    public void writeTo(OutputStream target) throws IOException {
+    public void writeTo(OutputStream target) throws IOException, InterruptedException {
       whole.writeTo(
           new ResponseBody() {
             @Override
@@ -119,7 +119,7 @@ public record RouteResponse(
   }
 
   /// Writes the whole body, from `stream` if there is one, otherwise from `body`.
-  public void writeTo(OutputStream target) throws IOException {
+  public void writeTo(OutputStream target) throws IOException, InterruptedException {
     if (stream == null) {
       target.write(body);
     } else {

@@ -6,13 +6,14 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.node.events.Purpose;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
-import io.raftctl.server.http.RouteResponse;
+import io.raftctl.server.http.RouteResponse.Stream;
 import io.raftctl.service.RequestException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,38 +28,6 @@ public final class LiveEvents {
   private final LongSupplier clockMicros;
   private final KeptEvents kept;
   private final AtomicInteger readers = new AtomicInteger();
-
-  /// Writes the events for one reader.
-  private interface Writer {
-    void writeTo(OutputStream target) throws IOException, InterruptedException;
-  }
-
-  /// The events for one reader. `READERS_MAX` limits the streams that have not ended.
-  public final class Stream implements RouteResponse.Stream {
-    private final Writer writer;
-
-    private Stream(Writer writer) {
-      this.writer = writer;
-    }
-
-    /// Writes Server-Sent Events until the end, or until the reader closes the connection.
-    @Override
-    public void writeTo(OutputStream target) throws IOException {
-      try {
-        writer.writeTo(target);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      } finally {
-        close();
-      }
-    }
-
-    /// Ends the events without writing them.
-    @Override
-    public void close() {
-      readers.decrementAndGet();
-    }
-  }
 
   /// The events of a cluster, for a process that is not one of its nodes.
   ///
@@ -123,9 +92,8 @@ public final class LiveEvents {
   /// @param cut as in [KeptEvents#cutLinks()]
   private void cluster(EventRequest request, Map<String, JsonArray> cut, EventSink reader)
       throws IOException {
-    ClusterEvents events =
-        new ClusterEvents(
-            nodes, this::connect, () -> own != null && own.isCutOff(), clockMicros, request);
+    BooleanSupplier cutOff = own == null ? () -> false : own.cutOff();
+    ClusterEvents events = new ClusterEvents(nodes, this::connect, cutOff, clockMicros, request);
     events.startWith(cut);
     events.pass(reader);
   }
@@ -156,13 +124,28 @@ public final class LiveEvents {
     return (events, upToMicros) -> target.write(EventText.of(events, upToMicros));
   }
 
-  private Stream limited(Writer writer) {
+  /// `READERS_MAX` limits the streams that have not ended.
+  private Stream limited(Stream events) {
     if (readers.getAndUpdate(count -> Math.min(count + 1, READERS_MAX)) == READERS_MAX) {
       throw new RequestException(
           ErrorCode.UNAVAILABLE,
           "%d readers already follow the events here".formatted(READERS_MAX),
           "close a page, or ask another node");
     }
-    return new Stream(writer);
+    return new Stream() {
+      @Override
+      public void writeTo(OutputStream target) throws IOException, InterruptedException {
+        try {
+          events.writeTo(target);
+        } finally {
+          close();
+        }
+      }
+
+      @Override
+      public void close() {
+        readers.decrementAndGet();
+      }
+    };
   }
 }

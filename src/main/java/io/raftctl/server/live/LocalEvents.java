@@ -37,10 +37,6 @@ public record LocalEvents(
   /// This many entries fit on a wide screen.
   public static final int ENTRIES_MAX = 25;
 
-  boolean isCutOff() {
-    return cutOff.getAsBoolean();
-  }
-
   @Override
   public void pass(EventRequest request, EventSink sink) throws IOException, InterruptedException {
     NodeFeed.Reader reader = feed.open(request.purpose());

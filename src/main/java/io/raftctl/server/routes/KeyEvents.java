@@ -2,9 +2,9 @@ package io.raftctl.server.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.JsonData;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Blocking;
@@ -63,7 +63,7 @@ record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteR
   }
 
   @Override
-  public void writeTo(OutputStream target) throws IOException {
+  public void writeTo(OutputStream target) throws IOException, InterruptedException {
     KeyEventReader reader = store.watches().reader(keys, from);
     try (reader) {
       // The reader learns at once that the events have begun, and where it has to continue.
@@ -86,12 +86,10 @@ record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteR
         }
       }
     } catch (StoreException compacted) {
-      JsonObject oldest = new JsonObject();
-      oldest.put("compactedRevision", store.localKeys().watchableRevision(reader.position() + 1));
+      long revision = store.localKeys().watchableRevision(reader.position() + 1);
+      JsonData oldest = JsonData.of("compactedRevision", revision);
       String event = "event: compacted\ndata: %s\n\n".formatted(JsonWriter.string(oldest));
       target.write(event.getBytes(UTF_8));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -39,7 +39,7 @@ public record LivePage(Supplier<String> html, LiveEvents events) {
             after,
             !Boolean.FALSE.equals(request.flag("follow")),
             Boolean.TRUE.equals(request.flag("record")) ? Purpose.RECORD : Purpose.VIEW);
-    LiveEvents.Stream stream =
+    RouteResponse.Stream stream =
         node == null ? events.cluster(wanted) : events.node(new NodeId(node), wanted);
     return RouteResponse.streamed(200, "text/event-stream", stream);
   }

@@ -63,16 +63,13 @@ final class SlowAnswer implements Consumer<RouteResponse> {
     }
   }
 
-  private void write(OutputStream target) throws IOException {
+  private void write(OutputStream target) throws IOException, InterruptedException {
     while (true) {
       try {
         answer.get(SILENCE_MILLIS_MAX, TimeUnit.MILLISECONDS).writeTo(target);
         return;
       } catch (TimeoutException e) {
         target.write(' ');
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted", e);
       } catch (ExecutionException e) {
         throw new AssertionError("an answer does not fail", e);
       }

@@ -191,7 +191,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
     }
   }
 
-  private void writeLines(OutputStream target) throws IOException {
+  private void writeLines(OutputStream target) throws IOException, InterruptedException {
     try {
       for (Line line = lines.take(); !line.equals(END); line = lines.take()) {
         line.writeTo(target);
@@ -200,8 +200,6 @@ final class JsonReplies<A> implements ReplyStream<A> {
           opened.onReady();
         }
       }
-    } catch (InterruptedException e) {
-      throw new IOException("interrupted", e);
     } finally {
       cancel();
     }
