@@ -4,17 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// A text file or standard input as UTF-8, even if it was saved as UTF-16 or with a byte-order
@@ -89,51 +88,31 @@ public final class TextInput extends InputStream {
   }
 
   private InputStream afterMark() throws IOException {
-    byte[] first = in.readNBytes(1);
-    if (first.length == 0) {
-      return InputStream
-          .nullInputStream(); // Another read of a terminal would need a second Ctrl-D.
+    InputStream bytes = new BufferedInputStream(in);
+    bytes.mark(3);
+    int first = bytes.read();
+    if (first < 0) {
+      // Another read of a terminal would need a second Ctrl-D.
+      return InputStream.nullInputStream();
     }
-    int more =
-        switch (first[0] & 0xff) {
-          case 0xef -> 2;
-          case 0xfe, 0xff -> 1;
-          default -> 0;
-        };
-    HexFormat hex = HexFormat.of();
-    String start = hex.formatHex(first) + hex.formatHex(in.readNBytes(more));
-    return switch (start) {
-      case "efbbbf" -> in;
-      case "feff" -> new Converted(in, UTF_16BE);
-      case "fffe" -> new Converted(in, UTF_16LE);
-      default -> new Continued(new ByteArrayInputStream(hex.parseHex(start)), in);
-    };
-  }
-
-  /// The first bytes, which have been read already, and then the rest.
-  private static final class Continued extends SequenceInputStream {
-    private final InputStream first;
-    private final InputStream rest;
-
-    Continued(InputStream first, InputStream rest) {
-      super(first, rest);
-      this.first = first;
-      this.rest = rest;
+    if (first == 0xfe && bytes.read() == 0xff) {
+      return new Converted(bytes, UTF_16BE);
     }
-
-    /// Without this method, nothing would be available between the two parts.
-    @Override
-    public int available() throws IOException {
-      return first.available() + rest.available();
+    if (first == 0xff && bytes.read() == 0xfe) {
+      return new Converted(bytes, UTF_16LE);
     }
+    boolean hasMark = first == 0xef && bytes.read() == 0xbb && bytes.read() == 0xbf;
+    if (!hasMark) {
+      bytes.reset();
+    }
+    return bytes;
   }
 
   /// Converts text line by line, so that no character is split. Each line then ends with a line
   /// feed, even the last one.
   private static final class Converted extends InputStream {
     private final BufferedReader lines;
-    private byte[] line = {};
-    private int next;
+    private InputStream line = InputStream.nullInputStream();
 
     Converted(InputStream in, Charset charset) {
       lines = new BufferedReader(new InputStreamReader(in, charset.newDecoder()));
@@ -141,7 +120,7 @@ public final class TextInput extends InputStream {
 
     @Override
     public int read() throws IOException {
-      return isAtEnd() ? -1 : line[next++] & 0xff;
+      return isAtEnd() ? -1 : line.read();
     }
 
     @Override
@@ -149,28 +128,21 @@ public final class TextInput extends InputStream {
       if (length == 0) {
         return 0;
       }
-      if (isAtEnd()) {
-        return -1;
-      }
-      int count = Math.min(length, line.length - next);
-      System.arraycopy(line, next, bytes, offset, count);
-      next += count;
-      return count;
+      return isAtEnd() ? -1 : line.read(bytes, offset, length);
     }
 
     @Override
     public int available() throws IOException {
-      return line.length - next + (lines.ready() ? 1 : 0);
+      return line.available() + (lines.ready() ? 1 : 0);
     }
 
     /// Whether the text has ended. Reads the next line if the last one has been returned.
     private boolean isAtEnd() throws IOException {
-      if (next < line.length) {
+      if (line.available() > 0) {
         return false;
       }
       String text = lines.readLine();
-      line = text == null ? new byte[0] : (text + "\n").getBytes(UTF_8);
-      next = 0;
+      line = new ByteArrayInputStream((text == null ? "" : text + "\n").getBytes(UTF_8));
       return text == null;
     }
   }
