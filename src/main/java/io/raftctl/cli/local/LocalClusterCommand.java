@@ -164,10 +164,10 @@ public final class LocalClusterCommand extends Subcommand {
             OptionalInt.empty());
     plan.check();
     if (Options.isSet(ephemeral)) {
-      program.check(console.env());
+      program.choice(console.env()).check();
       return plan.in(ClusterDirectory.temporary(called));
     }
-    program.check(console.env(), plan.directory());
+    program.choice(console.env(), plan.directory()).check();
     return plan;
   }
 

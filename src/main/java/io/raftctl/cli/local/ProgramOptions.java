@@ -38,11 +38,26 @@ final class ProgramOptions {
   }
 
   /// The program and its protocol, or nulls for those that were not chosen.
-  private record Choice(@Nullable String command, @Nullable String protocol) {}
+  record Choice(@Nullable String command, @Nullable String protocol) {
+    /// Refuses wrong values before a cluster is started.
+    void check() {
+      if (command != null && command.isBlank()) {
+        throw ClusterException.usage("--exec needs a command", "see docs/use/exec.md");
+      }
+      if (protocol != null && command == null) {
+        throw ClusterException.usage("--exec-protocol needs --exec", "add --exec CMD");
+      }
+      if (protocol != null && !PROTOCOLS.contains(protocol)) {
+        throw ClusterException.usage("'" + protocol + "' is not a protocol", "use lines or jsonl");
+      }
+    }
+  }
 
   /// The options, else the variables `RAFTCTL_EXEC` and `RAFTCTL_EXEC_PROTOCOL`. The second
   /// variable describes the program of the first one, so it does not count with `--exec`.
-  private Choice choice(Map<String, String> env) {
+  ///
+  /// @param env the environment, or an empty map if its variables do not count
+  Choice choice(Map<String, String> env) {
     String command = exec.getValue();
     String name = protocol.getValue();
     String other = env.getOrDefault(Options.variable(exec), "");
@@ -55,7 +70,7 @@ final class ProgramOptions {
 
   /// The choice for a cluster that may have been started before. If it remembers its state machine,
   /// the variables do not count, and `--exec-protocol` alone changes the protocol of its program.
-  private Choice choice(Map<String, String> env, ClusterDirectory directory) {
+  Choice choice(Map<String, String> env, ClusterDirectory directory) {
     if (!directory.remembersProgram()) {
       return choice(env);
     }
@@ -65,35 +80,10 @@ final class ProgramOptions {
         : given;
   }
 
-  /// Refuses wrong values before a new cluster is started.
-  ///
-  /// @param env the environment, or an empty map if its variables do not count
-  void check(Map<String, String> env) {
-    check(choice(env));
-  }
-
-  /// Refuses wrong values before the cluster in this directory is started, perhaps again.
-  void check(Map<String, String> env, ClusterDirectory directory) {
-    check(choice(env, directory));
-  }
-
-  private static void check(Choice choice) {
-    if (choice.command != null && choice.command.isBlank()) {
-      throw ClusterException.usage("--exec needs a command", "see docs/use/exec.md");
-    }
-    if (choice.protocol != null && choice.command == null) {
-      throw ClusterException.usage("--exec-protocol needs --exec", "add --exec CMD");
-    }
-    if (choice.protocol != null && !PROTOCOLS.contains(choice.protocol)) {
-      throw ClusterException.usage(
-          "'" + choice.protocol + "' is not a protocol", "use lines or jsonl");
-    }
-  }
-
   /// Makes the cluster use the chosen program, or else the built-in store. Without the options, a
   /// cluster keeps the state machine of its last start.
   ///
-  /// @param env as in [#check]
+  /// @param env as in [#choice(Map)]
   LocalCluster.Preparation preparation(Map<String, String> env) {
     return cluster -> {
       ClusterDirectory directory = new ClusterDirectory(cluster.directory());

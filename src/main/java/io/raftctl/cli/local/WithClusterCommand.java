@@ -90,7 +90,7 @@ public final class WithClusterCommand extends Subcommand {
     if (words.isEmpty()) {
       return report.misused("with-cluster needs a command", "put it after --");
     }
-    program.check(Map.of());
+    program.choice(Map.of()).check();
     ClusterPlan plan = plan();
     ClusterSession session = new ClusterSession(report, commandLine, false);
     String file = faults.getValue();

@@ -84,7 +84,7 @@ public final class LogCommand extends Subcommand {
     return switch (wanted) {
       case DUMP -> new LogDump(cluster, Options.isSet(all), report).print(words.getFirst(), first);
       case VERIFY -> new LogVerify(cluster, report).verify(words);
-      default -> new LogDiff(cluster, report).diff(words, first == null ? 1 : first);
+      default -> LogDiff.diff(words, first == null ? 1 : first, cluster, report);
     };
   }
 

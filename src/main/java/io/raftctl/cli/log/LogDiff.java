@@ -21,25 +21,18 @@ import org.jspecify.annotations.Nullable;
 /// Two logs may have different lengths, and uncommitted entries may differ if their terms do.
 /// Committed entries are the same everywhere, and so are entries of the same index and term (§5.3):
 /// a difference there is an error.
-final class LogDiff {
-  private final AdminClient cluster;
-  private final Report report;
-  private final List<LogSource> sources = new ArrayList<>();
-
+record LogDiff(List<LogSource> sources, Report report) {
   /// The entries of all logs at the first index where they differ; null for a log that ends before.
   private record Difference(long index, List<@Nullable LogEntry> entries, boolean wrong) {}
 
-  LogDiff(AdminClient cluster, Report report) {
-    this.cluster = cluster;
-    this.report = report;
-  }
-
-  ExitCode diff(List<String> words, long from) throws IOException {
+  static ExitCode diff(List<String> words, long from, AdminClient cluster, Report report)
+      throws IOException {
+    List<LogSource> sources = new ArrayList<>();
     try {
       for (String word : words) {
         sources.add(LogSource.open(word, cluster, report.console()));
       }
-      return compare(from);
+      return new LogDiff(sources, report).compare(from);
     } finally {
       for (LogSource source : sources) {
         source.close();

@@ -19,10 +19,12 @@ import io.raftctl.lab.script.Times;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -92,80 +94,59 @@ public final class FaultsCommand extends Subcommand {
     AdminClient cluster = client.admin(report.console());
     NodeSelector selector = NodeSelector.of(cluster.status());
     Duration time = lasts == null ? null : lasts.getValue();
-    Changes changes = new Changes(report, time);
+    Map<String, Supplier<BlockedLinks>> changes = new LinkedHashMap<>();
     if (sender == null || receiver == null) {
       for (String id : selector.select(words)) {
-        changes.make(id, () -> cluster.setLinks(id, block, time));
+        changes.put(id, () -> cluster.setLinks(id, block, time));
       }
-      return changes.end();
+      return make(changes, time, report);
     }
     for (String one : selector.select(List.of(sender))) {
       for (String other : selector.select(List.of(receiver))) {
         if (!one.equals(other)) {
-          changes.make(one + ">" + other, () -> cluster.setLink(one, other, block, time));
+          changes.put(one + ">" + other, () -> cluster.setLink(one, other, block, time));
         }
       }
     }
     return changes.isEmpty()
         ? report.misused("--from and --to name the same node", "a link needs two nodes")
-        : changes.end();
+        : make(changes, time, report);
   }
 
-  /// The changes of one command. A failure does not stop the later changes. All failures are
-  /// reported at the end, as one error.
-  private final class Changes {
-    private final Report report;
-    private final @Nullable Duration time;
-    private final JsonArray done = new JsonArray();
-    private final List<Problem> problems = new ArrayList<>();
-
-    Changes(Report report, @Nullable Duration time) {
-      this.time = time;
-      this.report = report;
-    }
-
-    void make(String name, Supplier<BlockedLinks> request) {
+  /// A failure does not stop the later changes. All failures are reported at the end, as one error.
+  private ExitCode make(
+      Map<String, Supplier<BlockedLinks>> changes, @Nullable Duration time, Report report) {
+    JsonArray done = new JsonArray();
+    List<Problem> problems = new ArrayList<>();
+    for (Map.Entry<String, Supplier<BlockedLinks>> change : changes.entrySet()) {
+      String name = change.getKey();
       try {
-        BlockedLinks faults = request.get();
-        done.add(json(name, faults));
+        done.add(json(name, change.getValue().get()));
         if (!report.json()) {
           report.line(name + " " + verb + "ed" + (time == null ? "" : " for " + Times.text(time)));
         }
       } catch (ClusterException e) {
-        Problem of = e.problem();
-        String did =
-            of.code() == ErrorCode.INDETERMINATE ? "may have " + verb + "ed" : "did not " + verb;
-        problems.add(new Problem(of.code(), did + " " + name + ": " + of.message(), of.hint()));
+        String did = e.is(ErrorCode.INDETERMINATE) ? "may have " + verb + "ed" : "did not " + verb;
+        problems.add(e.after(did + " " + name + ": ").problem());
       }
     }
-
-    boolean isEmpty() {
-      return done.isEmpty() && problems.isEmpty();
+    if (report.json() && !done.isEmpty()) {
+      report.line(JsonData.of("nodes", done));
     }
+    return problems.isEmpty() ? ExitCode.DONE : report.fail(together(problems));
+  }
 
-    ExitCode end() {
-      if (report.json() && !done.isEmpty()) {
-        report.line(JsonData.of("nodes", done));
-      }
-      return problems.isEmpty() ? ExitCode.DONE : report.fail(together());
-    }
+  /// The code is that of the first failure, unless the outcome of any change is unknown.
+  private static Problem together(List<Problem> problems) {
+    boolean unknown = problems.stream().anyMatch(it -> it.code() == ErrorCode.INDETERMINATE);
+    return new Problem(
+        unknown ? ErrorCode.INDETERMINATE : problems.getFirst().code(),
+        joined(problems.stream().map(Problem::message)),
+        joined(problems.stream().map(Problem::hint)));
+  }
 
-    /// The code is that of the first failure, unless the outcome of any change is unknown.
-    private Problem together() {
-      boolean unknown = problems.stream().anyMatch(it -> it.code() == ErrorCode.INDETERMINATE);
-      return new Problem(
-          unknown ? ErrorCode.INDETERMINATE : problems.getFirst().code(),
-          joined(Problem::message),
-          joined(Problem::hint));
-    }
-
-    private String joined(Function<Problem, String> part) {
-      return problems.stream()
-          .map(part)
-          .filter(text -> !text.isEmpty())
-          .distinct()
-          .collect(Collectors.joining("; "));
-    }
+  private static String joined(Stream<String> texts) {
+    return texts.filter(text -> !text.isEmpty()).distinct().collect(Collectors.joining("; "));
   }
 
   private static JsonObject json(String name, BlockedLinks faults) {

@@ -33,7 +33,7 @@ class ProgramOptionsTest {
     Syntax syntax = new Syntax();
     ProgramOptions options = new ProgramOptions(syntax, "the built-in store");
     new CommandLine(syntax.spec()).parseArgs(arguments);
-    options.check(env, new ClusterDirectory(folder));
+    options.choice(env, new ClusterDirectory(folder)).check();
     options
         .preparation(env)
         .prepare(
