@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of operators: status, members, leadership, tokens, links, snapshots and logs. A
 /// call that fails may send another request, to find the reason. Any thread may call.
-public final class AdminClient {
+public record AdminClient(ClusterClient cluster) {
   /// The time limit of the endpoints' answers in a search for one node. A new connection and an
   /// answer take two round trips, of up to 400 ms each. A search usually reaches this limit only if
   /// a host is down.
@@ -35,25 +35,17 @@ public final class AdminClient {
   private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
   private static final String NO_TOKENS = "does not know tokens";
 
-  private final ClusterClient cluster;
-  private final Endpoints endpoints;
-
-  public AdminClient(ClusterClient cluster) {
-    this.cluster = cluster;
-    this.endpoints = cluster.endpoints();
-  }
-
   public AdminClient(Endpoints endpoints, Duration timeout) {
     this(new ClusterClient(endpoints, timeout));
   }
 
   public Endpoints endpoints() {
-    return endpoints;
+    return cluster.endpoints();
   }
 
   /// The first conclusive status of the cluster, or else the best one.
   public ClusterStatus status() {
-    return Survey.status(endpoints, cluster.deadline());
+    return Survey.status(endpoints(), cluster.deadline());
   }
 
   /// Requests a transfer of the leadership, and waits until a node leads a later term, or until the
@@ -65,12 +57,12 @@ public final class AdminClient {
   ///   request, and no new leader is known in time
   public ClusterStatus transfer(@Nullable String target) {
     Deadline deadline = cluster.deadline();
-    long before = Survey.status(endpoints, deadline).term();
+    long before = Survey.status(endpoints(), deadline).term();
     var _ = cluster.callLeader(Kind.READ, deadline, node -> requestTransfer(node, target));
     String still = null;
     do {
       try {
-        ClusterStatus now = Survey.status(endpoints, deadline);
+        ClusterStatus now = Survey.status(endpoints(), deadline);
         still = now.leader();
         if (still != null && (now.term() > before || still.equals(target))) {
           return now;
@@ -225,11 +217,11 @@ public final class AdminClient {
 
   public Reached reachAt(Address endpoint) {
     try {
-      return new Reached(endpoint, endpoints.node(endpoint, cluster.deadline()).status());
+      return new Reached(endpoint, endpoints().node(endpoint, cluster.deadline()).status());
     } catch (ClusterException e) {
       throw new ClusterException(
-          endpoints.all().contains(endpoint)
-              ? endpoints.helped(e.problem())
+          endpoints().all().contains(endpoint)
+              ? endpoints().helped(e.problem())
               : e.problem().orHint("check the address, and that the node runs there"));
     }
   }
@@ -241,10 +233,10 @@ public final class AdminClient {
   /// @param avoided nodes to choose only if no other one answers
   public Address furthest(List<Address> avoided) {
     Deadline deadline = cluster.deadline();
-    List<Address> others = endpoints.all().stream().filter(it -> !avoided.contains(it)).toList();
+    List<Address> others = endpoints().all().stream().filter(it -> !avoided.contains(it)).toList();
     Address furthest =
-        Survey.furthest(others, endpoints.credentials(), deadline.atMost(LOCATE_MAX));
-    return furthest == null ? Survey.first(endpoints, _ -> true, deadline) : furthest;
+        Survey.furthest(others, endpoints().credentials(), deadline.atMost(LOCATE_MAX));
+    return furthest == null ? Survey.first(endpoints(), _ -> true, deadline) : furthest;
   }
 
   /// The address of a node from here: the endpoint that answers as this node, or else the address
@@ -252,7 +244,7 @@ public final class AdminClient {
   private Address locate(String selector, Deadline deadline) {
     String id = NodeSelector.WORDS.contains(selector) ? select(selector, deadline).id() : selector;
     try {
-      return Survey.first(endpoints, it -> it.id().equals(id), deadline.atMost(LOCATE_MAX));
+      return Survey.first(endpoints(), it -> it.id().equals(id), deadline.atMost(LOCATE_MAX));
     } catch (ClusterException e) {
       String address = select(id, deadline).address();
       Address usable = Address.endpointOrNull(address);
@@ -273,7 +265,7 @@ public final class AdminClient {
           "'all' names several nodes, and one is needed",
           "name one by its id, or as leader or follower");
     }
-    ClusterStatus status = Survey.status(endpoints, deadline);
+    ClusterStatus status = Survey.status(endpoints(), deadline);
     return status.node(NodeSelector.of(status).selectOne(selector)).orElseThrow();
   }
 
@@ -291,7 +283,7 @@ public final class AdminClient {
   /// Committed entries of one node from `from` on, as many as it gives at once; none if nothing is
   /// committed there within `wait`, which is added to the time limit.
   public List<LogEntry> log(Address node, long from, Duration wait) {
-    return endpoints.node(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
+    return endpoints().node(node, Deadline.after(cluster.timeout().plus(wait))).log(from, wait);
   }
 
   /// The log from an index on. It begins at one node, and continues at any node that the selector
@@ -314,9 +306,9 @@ public final class AdminClient {
   public List<JsonObject> events() {
     ResumingReader reader = reader(furthest(List.of()), null);
     try {
-      return reader.next(node -> endpoints.node(node, cluster.deadline()).events());
+      return reader.next(node -> endpoints().node(node, cluster.deadline()).events());
     } catch (ClusterException e) {
-      throw lacking("does not send events", new ClusterException(endpoints.helped(e.problem())));
+      throw lacking("does not send events", new ClusterException(endpoints().helped(e.problem())));
     }
   }
 
@@ -337,7 +329,7 @@ public final class AdminClient {
   private BlockedLinks setLinks(
       String node, boolean blocked, Map<String, String> links, @Nullable Duration time) {
     Deadline deadline = cluster.deadline();
-    List<Address> order = new ArrayList<>(endpoints.all());
+    List<Address> order = new ArrayList<>(endpoints().all());
     Address direct = null;
     try {
       direct = locate(node, deadline);
@@ -350,7 +342,7 @@ public final class AdminClient {
     Problem last = Problem.unavailable("no node answered in time", "see 'raftctl status'");
     for (Address endpoint : order) {
       try {
-        return endpoints.node(endpoint, deadline).setLinks(blocked, links, time);
+        return endpoints().node(endpoint, deadline).setLinks(blocked, links, time);
       } catch (AttemptException e) {
         boolean isUnknown = e.is(ErrorCode.INDETERMINATE);
         if (!(isUnknown || e.failure().isTemporary())
@@ -360,7 +352,7 @@ public final class AdminClient {
         last = isUnknown || last.code() != ErrorCode.INDETERMINATE ? e.problem() : last;
       }
     }
-    throw new ClusterException(endpoints.helped(last))
+    throw new ClusterException(endpoints().helped(last))
         .ifUnknown(
             "whether node " + node + " has changed its links",
             "check with 'raftctl status', or run it again, which is safe");

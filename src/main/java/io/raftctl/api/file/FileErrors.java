@@ -31,8 +31,7 @@ public final class FileErrors {
   /// The problem of a command that has failed with this error. An error of our own has its hint
   /// after the last semicolon.
   public static Problem problem(IOException e) {
-    Problem own = Problem.of(ErrorCode.FAILED, describe(e));
-    return own.hint().isEmpty() ? new Problem(own.code(), own.message(), hint(e)) : own;
+    return Problem.of(ErrorCode.FAILED, describe(e)).orHint(hint(e));
   }
 
   /// The file's name, if the error has it, and the reason.

@@ -1,7 +1,6 @@
 package io.raftctl.cli.log;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.LogEntry;
@@ -63,13 +62,9 @@ sealed interface LogSource extends Closeable permits DirectoryLog, LiveLog {
     try {
       return LiveLog.open(word, cluster);
     } catch (ClusterException e) {
-      Problem problem = e.problem();
       throw word.indexOf(':') >= 0 || NodeSelector.WORDS.contains(word)
           ? e
-          : new ClusterException(
-              problem.code(),
-              "there is no directory '" + word + "', and " + problem.message(),
-              problem.hint());
+          : e.after("there is no directory '" + word + "', and ");
     }
   }
 

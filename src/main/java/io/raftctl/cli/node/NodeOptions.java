@@ -14,11 +14,11 @@ import io.raftctl.security.TlsVersion;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
 import io.raftctl.server.etcd.EtcdSettings;
+import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -203,7 +202,8 @@ final class NodeOptions {
     boolean hasAddress = others.isEmpty() || others.containsKey(node);
     if (!hasAddress && text(listen, env).isEmpty()) {
       throw ClusterException.usage(
-          "node %s is not among the --peers %s".formatted(node, join(others.keySet())),
+          "node %s is not among the --peers %s"
+              .formatted(node, RequestException.list(others.keySet())),
           "add it there, or add --listen HOST:PORT");
     }
     Address own = others.getOrDefault(node, new Address("127.0.0.1", 8080));
@@ -287,10 +287,6 @@ final class NodeOptions {
   /// The text of the option or its variable; empty if neither is set.
   private static String text(OptionSpec option, Map<String, String> env) {
     return Options.valueOr(option, env.getOrDefault(Options.variable(option), ""));
-  }
-
-  private static String join(Collection<NodeId> ids) {
-    return ids.stream().map(NodeId::toString).collect(Collectors.joining(", "));
   }
 
   private static SortedMap<NodeId, Address> parsePeers(String text) {

@@ -1,16 +1,13 @@
 package io.raftctl.cli.submit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.store.request.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,11 +58,10 @@ public final class InputValue {
     if (bytes.length == BYTES_MAX) {
       throw ClusterException.usage("standard input is too large for a value", "split it");
     }
-    try {
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.replaceFirst("\r?\n\\z", "");
-    } catch (CharacterCodingException e) {
+    String text = Bytes.wrap(bytes).exactText();
+    if (text == null) {
       throw ClusterException.usage("standard input is not UTF-8 text", TextInput.STORE_ADVICE);
     }
+    return text.replaceFirst("\r?\n\\z", "");
   }
 }

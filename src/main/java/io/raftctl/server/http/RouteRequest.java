@@ -1,15 +1,13 @@
 package io.raftctl.server.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.RequestMemory;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.raftctl.store.request.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,12 +50,11 @@ public record RouteRequest(
   /// @param target the request's target, with one character for each byte that was sent
   private static String path(String target) {
     byte[] path = new QueryStringDecoder(target, ISO_8859_1).path().getBytes(ISO_8859_1);
-    try {
-      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(path)).toString();
-      return text.isEmpty() ? "/" : text;
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("the path is not UTF-8", e);
+    String text = Bytes.wrap(path).exactText();
+    if (text == null) {
+      throw new IllegalArgumentException("the path is not UTF-8");
     }
+    return text.isEmpty() ? "/" : text;
   }
 
   /// @param isTls whether the request came over TLS

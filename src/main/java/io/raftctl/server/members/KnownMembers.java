@@ -33,6 +33,8 @@ public final class KnownMembers implements ClusterCheck {
   private final Node local;
   private final SortedMap<NodeId, Address> settings;
   private final SortedMap<NodeId, Address> members;
+
+  /// Set once, by [#connect].
   private volatile @Nullable GrpcTransport transport;
 
   /// Whether another node has reached this one since this one started. A connection that failed
@@ -90,9 +92,8 @@ public final class KnownMembers implements ClusterCheck {
   void moveTo(Address address) {
     members.put(self, address);
     relocated = true;
-    GrpcTransport connected = transport;
-    if (connected != null) {
-      connected.setAddress(address);
+    if (transport != null) {
+      transport.setAddress(address);
     }
   }
 
@@ -105,9 +106,8 @@ public final class KnownMembers implements ClusterCheck {
     List<PacketFilter.Peer> links = new ArrayList<>();
     members.forEach((member, at) -> links.add(new PacketFilter.Peer(member, at, true)));
     moved.forEach((member, at) -> links.add(new PacketFilter.Peer(member, at, false)));
-    GrpcTransport connected = transport;
-    if (connected != null) {
-      connected
+    if (transport != null) {
+      transport
           .temporaryPeers()
           .forEach((node, at) -> links.add(new PacketFilter.Peer(node, at, false)));
     }
@@ -127,18 +127,17 @@ public final class KnownMembers implements ClusterCheck {
     members.putAll(now);
     members.keySet().retainAll(now.keySet());
     moved.clear(); // Members that have moved report it again.
-    GrpcTransport connected = transport;
-    if (connected != null) {
+    if (transport != null) {
       NodeId leader = local.status().leader();
       if (leader != null && !now.containsKey(leader)) {
-        connected.keep(leader); // It needs this node's acceptance to commit its own removal.
+        transport.keep(leader); // It needs this node's acceptance to commit its own removal.
       }
-      connected.follow(now);
+      transport.follow(now);
       reportedIncarnations.forEach(
           (node, incarnation) -> {
             Address at = now.get(node);
             if (at != null && configuration.hasOtherIncarnation(node, incarnation)) {
-              connected.addressReported(node, at);
+              transport.addressReported(node, at);
             }
           });
     }
@@ -177,12 +176,11 @@ public final class KnownMembers implements ClusterCheck {
       String why = "node " + node + " is not a member; add it with 'raftctl member add'";
       return new Refusal(RefusalKind.UNKNOWN_NODE, why);
     }
-    GrpcTransport connected = transport;
-    if (address == null || connected == null) {
+    if (address == null || transport == null) {
       return new Refusal(
           RefusalKind.OTHER, "node " + node + " is not a member as far as the receiver knows");
     }
-    connected.connectTo(node, address);
+    transport.connectTo(node, address);
     return null;
   }
 
@@ -198,21 +196,20 @@ public final class KnownMembers implements ClusterCheck {
   /// its own log has the leader's address. Without answers, the leader would treat the joining node
   /// as down.
   private void answerAt(NodeId member, @Nullable Address known, @Nullable Address reported) {
-    GrpcTransport connected = transport;
     // This runs for each message, and isAnyHost() is slow for host names.
     if (reported == null
-        || connected == null
+        || transport == null
         || (!reported.equals(known) && reported.isAnyHost())) {
       return;
     }
     if (known == null) {
-      connected.connectTo(member, reported);
+      transport.connectTo(member, reported);
       return;
     }
     if (!known.equals(reported)) {
       moved.put(member, reported);
     }
-    connected.addressReported(member, reported);
+    transport.addressReported(member, reported);
   }
 
   /// Called when a member asks for its address to be entered in the log. This node uses the new
@@ -226,12 +223,11 @@ public final class KnownMembers implements ClusterCheck {
   /// Connects to members that this node's log lacks, at the addresses that another member reports.
   /// This node may have to ask them for their terms ([io.raftctl.raft.ReportedTerms]).
   public void addressesReported(Map<NodeId, String> addresses) {
-    GrpcTransport connected = transport;
-    if (connected != null) {
+    if (transport != null) {
       addresses.forEach(
           (node, at) -> {
             if (!node.equals(self) && !members.containsKey(node)) {
-              connected.connectTo(node, Address.parse(at));
+              transport.connectTo(node, Address.parse(at));
             }
           });
     }

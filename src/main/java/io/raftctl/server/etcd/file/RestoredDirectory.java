@@ -1,7 +1,6 @@
 package io.raftctl.server.etcd.file;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.proto.etcd.StoredEntry;
@@ -90,9 +89,7 @@ public record RestoredDirectory(Path directory, Path logs) {
       int start = record.getType() == ENTRY ? text.indexOf(MEMBER_START) : -1;
       JsonObject member = start < 0 ? null : Json.object(text.substring(start));
       if (member != null) {
-        List<String> urls =
-            member.getArray("peerURLs", new JsonArray()).stream().map(String::valueOf).toList();
-        members.add(new Member(member.getString("name", ""), urls));
+        members.add(new Member(member.getString("name", ""), Json.texts(member, "peerURLs")));
       }
     }
     return members;
