@@ -3,6 +3,12 @@ const byId = id => document.getElementById(id);
 const data = JSON.parse(byId('data').textContent);
 const still = matchMedia('(prefers-reduced-motion: reduce)').matches;
 
+/** Appends an HTML element. */
+function put(parent, name, text = '', className = '') {
+  return parent.appendChild(Object.assign(document.createElement(name), {textContent: text, className}));
+}
+
+/** Appends an SVG element. */
 function element(parent, name, attributes = {}, text) {
   const made = document.createElementNS('http://www.w3.org/2000/svg', name);
   set(made, attributes);
@@ -26,6 +32,10 @@ const write = (target, text) => {
 /** The colour of a term, and that of text on it. */
 const colour = term => (term ? `var(--t${(term + 5) % 6})` : 'var(--line)');
 const ink = term => (term ? `var(--on-${term % 2 ? 'dark' : 'light'})` : 'var(--fg)');
+
+/** Whether a key is for the browser, for a field or for the help, and so is no shortcut of the page. */
+const isKeyTaken = ({ctrlKey, metaKey, altKey, target}) =>
+  ctrlKey || metaKey || altKey || target.matches('select, input') || byId('signs').open;
 
 // ---- The header ----
 

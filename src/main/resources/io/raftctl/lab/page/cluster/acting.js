@@ -162,21 +162,12 @@ function drawActs() {
   byId('acts').hidden = !node;
   if (!node) return;
   write(byId('whom'), acting.from ? `Node ${acting.from} and …` : `Node ${node.id}`);
-  label('cut', isolated(node) ? 'Reconnect' : 'Cut off', 'B');
-  label('kill', node.up ? 'Kill' : 'Start', 'K');
-  label('pause', node.up && node.paused ? 'Resume node' : 'Pause node', 'F');
-  label('send', `Write to node ${node.id}`, 'W');
+  write(byId('cut').firstChild, isolated(node) ? 'Reconnect' : 'Cut off');
+  write(byId('kill').firstChild, node.up ? 'Kill' : 'Start');
+  write(byId('pause').firstChild, node.up && node.paused ? 'Resume node' : 'Pause node');
+  write(byId('send').firstChild, `Write to node ${node.id}`);
   byId('pause').disabled = !node.up;
   drawFates();
-}
-
-function label(id, text, key) {
-  const button = byId(id);
-  if (!button.firstChild) {
-    button.append('', document.createElement('kbd'));
-    button.lastChild.textContent = key;
-  }
-  if (button.firstChild.data !== text) button.firstChild.data = text;
 }
 
 for (const id of ['whom', 'cut', 'heal', 'acting']) byId(id).hidden = !data.faults;

@@ -34,13 +34,6 @@ function drawCard(world, time, cluster) {
   announce(lines.map(([, text]) => text.replace(/[^.]$/, '$&.')).join(' '), Boolean(said));
 }
 
-function put(parent, name, text, className = '') {
-  const made = parent.appendChild(document.createElement(name));
-  made.textContent = text;
-  made.className = className;
-  return made;
-}
-
 /** Keeps the elements if only their text changes. */
 function drawLines(lines) {
   const parent = byId('lines'),
@@ -62,9 +55,9 @@ function drawStory(story) {
     if (list.contains(document.activeElement)) byId('card').focus(); // Else the focus is lost with the button that was pressed.
     list.replaceChildren();
     for (const moment of story) {
-      const button = put(put(list, 'li', ''), 'button', '');
-      put(button, 'time', '');
-      put(button, 'span', '');
+      const button = put(put(list, 'li'), 'button');
+      put(button, 'time');
+      put(button, 'span');
       button.onclick = () => jump(moment.at, {shown: moment});
     }
   }

@@ -88,8 +88,8 @@ function drawLogs({all, leader}, time) {
   [head, ...rows].forEach((cells, i) => {
     const row = table.rows[i] ?? table.insertRow();
     cells.forEach((cell, n) => {
-      const made = row.cells[n] ?? row.appendChild(document.createElement(i && n ? 'td' : 'th')); // Kept, so that it keeps the focus.
-      if (!made.firstChild) made.append(...['span', 'small', 'del'].map(name => document.createElement(name)));
+      const made = row.cells[n] ?? put(row, i && n ? 'td' : 'th'); // Kept, so that it keeps the focus.
+      if (!made.firstChild) for (const name of ['span', 'small', 'del']) put(made, name);
       write(made.firstChild, String(cell.says ?? ''));
       write(made.children[1], String(cell.note ?? ''));
       write(made.lastChild, cell.old ?? '');

@@ -37,10 +37,8 @@ function draw(passed) {
     [who, works, rest, help] = unheard(cluster) || sentence(cluster),
     title = byId('sentence');
   if (title.textContent !== `${who} ${works}${rest}`) {
-    const main = document.createElement('b');
-    main.textContent = works;
-    main.className = works.split(' ')[1] ?? '';
-    title.replaceChildren(who + ' ', main, rest);
+    title.replaceChildren(who + ' ');
+    put(title, 'b', works, works.split(' ')[1]).after(rest);
   }
   write(byId('aside'), help ?? aside(cluster));
   drawStage(world, player.time, cluster, passed);
@@ -201,30 +199,22 @@ const keys = {
 };
 const ways = {ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1]};
 
+/** The action of a key, if it has one. In the logs, the arrows move the focus. */
+function actionOf({key, target}) {
+  const cell = target.closest('#logs td, #logs th'),
+    [down, right] = ways[key] ?? [],
+    {from} = acting;
+  if (cell && ways[key]) return () => byId('logs').rows[cell.parentNode.rowIndex + down]?.cells[cell.cellIndex + right]?.focus();
+  if (from && run.head.nodes[key]) return () => toggleLink(from, key);
+  if (key === 'Enter' && target.dataset.on) return () => choose(target.dataset.on);
+  if (/^\d$/.test(key) && run.head.nodes[key]) return () => chosen === 'n' + key || choose('n' + key); // It stays chosen.
+  return keys[key];
+}
+
 addEventListener('keydown', event => {
-  const {key, target} = event,
-    cell = target.closest('#logs td, #logs th');
-  if (
-    event.ctrlKey ||
-    event.metaKey ||
-    event.altKey ||
-    target.matches('select, input') ||
-    byId('signs').open ||
-    (key === ' ' && target.matches('button'))
-  )
-    return;
-  const {from} = acting,
-    [down, right] = (cell && ways[key]) || [],
-    numbered = /^\d$/.test(key) && run.head.nodes[key],
-    on = (key === 'Enter' && target.dataset.on) || (numbered && 'n' + key);
-  const wanted =
-    down !== undefined
-      ? () => byId('logs').rows[cell.parentNode.rowIndex + down]?.cells[cell.cellIndex + right]?.focus()
-      : from && run.head.nodes[key]
-        ? () => toggleLink(from, key)
-        : on
-          ? () => (key === 'Enter' || on !== chosen) && choose(on) // A number always chooses its node.
-          : keys[key];
+  const {key, target} = event;
+  if (isKeyTaken(event) || (key === ' ' && target.matches('button'))) return;
+  const wanted = actionOf(event);
   if (key !== 'x') acting.from = null;
   if (!wanted) return;
   event.preventDefault();
@@ -266,13 +256,9 @@ byId('rate').onchange = event => {
   Object.assign(player, {rate: +event.target.value || 'auto', dirty: true});
   view.span = 0;
 };
-for (const [part, event] of [
-  [byId('shade'), 'click'],
-  [night, 'change'],
-])
-  part.addEventListener(event, () => {
-    player.dirty = true;
-  });
+const redraw = () => (player.dirty = true);
+byId('shade').addEventListener('click', redraw);
+night.addEventListener('change', redraw);
 function measure() {
   const em = parseFloat(getComputedStyle(document.documentElement).fontSize),
     room = byId('hint').parentNode.clientWidth - (innerWidth > 820 ? 11.5 : 5.7) * em;

@@ -8,7 +8,7 @@ const below = []; // Drawings below the timeline that have its scale. They are d
 
 /** The place of a moment on the timeline, in pixels. */
 const place = at => view.left + ((axis().played(at) - view.from) / view.shown) * view.width;
-const tint = byId('line').appendChild(document.createElement('i')); // Its colour is read to find the colours of the present theme.
+const tint = put(byId('line'), 'i'); // Its colour is read to find the colours of the present theme.
 const paint = name => {
   tint.style.color = `var(--${name})`;
   return getComputedStyle(tint).color;

@@ -138,20 +138,16 @@ function tell() {
           `After it, the answer to client ${culprit.client} is impossible: ${culprit.text}`,
         ]
       : [`The answer to client ${culprit.client} is impossible: ${culprit.text}`];
-  byId('card').replaceChildren(
-    ...lines.map((text, i) =>
-      Object.assign(document.createElement('p'), {textContent: text, className: i ? 'dim' : 'main'}),
-    ),
-  );
+  byId('card').replaceChildren();
+  lines.forEach((text, i) => put(byId('card'), 'p', text, i ? 'dim' : 'main'));
 }
 
 function choose(i) {
-  const pressed = "[aria-pressed='true']";
-  document.querySelector(pressed)?.setAttribute('aria-pressed', false);
+  const made = document.querySelector(`[data-on='${i}']`);
+  document.querySelector(`[data-on='${chosen}']`)?.setAttribute('aria-pressed', false);
+  made?.setAttribute('aria-pressed', true);
   chosen = i;
-  document.querySelector(`[data-on='${i}']`)?.setAttribute('aria-pressed', true);
   tell();
-  const made = document.querySelector(pressed);
   made?.focus({preventScroll: true});
   made?.scrollIntoView({block: 'nearest', inline: 'center', behavior: still ? 'auto' : 'smooth'});
 }
@@ -183,7 +179,7 @@ write(
 addEventListener('keydown', event => {
   const {key, target} = event,
     drawn = !target.matches('button') && target.dataset.on; // The browser makes clicks only for buttons of its own.
-  if (event.ctrlKey || event.metaKey || event.altKey || target.matches('select') || byId('signs').open) return;
+  if (isKeyTaken(event)) return;
   const wanted = drawn && (key === 'Enter' || key === ' ') ? () => choose(+drawn) : keys[key];
   if (!wanted) return;
   event.preventDefault();

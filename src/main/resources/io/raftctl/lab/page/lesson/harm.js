@@ -44,7 +44,7 @@ function putButton(parent, text, onclick, key) {
 function showHarm(parent, withRule, withoutRule) {
   const {harm, harmMicros, property, ruleText, prevention, causeMicros} = data.harm,
     section = put(parent, 'section', '', 'harm'),
-    facts = put(section, 'dl', ''),
+    facts = put(section, 'dl'),
     row = put(section, 'div', '', 'row'),
     end = Math.max(harmMicros, ...[withRule, withoutRule].map(events => events.at(-1)?.at ?? 0));
   for (const [name, text] of [

@@ -128,13 +128,13 @@ function tellSlide(told, slide) {
 /** The table of `show` is folded, because it repeats the picture. */
 function tellCommand(told, {runs, output}) {
   const commands = told.lastChild?.className === 'commands' ? told.lastChild : put(told, 'div', '', 'commands'),
-    command = put(commands, runs === 'show' ? 'details' : 'div', '');
+    command = put(commands, runs === 'show' ? 'details' : 'div');
   put(command, runs === 'show' ? 'summary' : 'b', runs);
   if (output) put(command, 'pre', output, output.includes('\n') ? '' : 'line');
 }
 
 function ask(told, question) {
-  const group = put(told, 'fieldset', '');
+  const group = put(told, 'fieldset');
   put(group, 'legend', question.text);
   question.choices.forEach(({text}, i) => {
     const button = putButton(group, '', () => predict(i));
@@ -167,7 +167,7 @@ function tellTask(told, {text, command, hints, solution, steps}) {
   put(told, 'p', 'The picture shows the cluster at the start. This page cannot run it, so solve the task in a terminal:');
   put(told, 'pre', command, 'commands');
   const folded = (name, ...content) => {
-    const details = put(told, 'details', '');
+    const details = put(told, 'details');
     put(details, 'summary', name);
     put(details, ...content);
   };
@@ -190,7 +190,7 @@ keys[' '] = () => jump(player.time < run.end ? player.time : lesson.from < run.e
 addEventListener(
   'keydown',
   event => {
-    if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches('select') || byId('signs').open) return;
+    if (isKeyTaken(event)) return;
     const position = lesson.open?.choices.findIndex((_, i) => letter(i) === event.key.toLowerCase());
     if (position >= 0) predict(position);
     else if (event.key === 'Enter' && event.target === byId('told')) keys.n();

@@ -42,7 +42,7 @@ function drawAnswers() {
     patternTransform: 'rotate(45)',
   });
   element(hatch, 'path', {d: 'M0 0V7', class: 'grid'});
-  const clip = element(element(svg, 'clipPath', {id: 'inside'}), 'rect', {x: left, width, height: foot});
+  element(element(svg, 'clipPath', {id: 'inside'}), 'rect', {x: left, width, height: foot});
   const main = element(svg, 'g', {'clip-path': 'url(#inside)'});
   const text = (parent, says, x, y, more = {}) => element(parent, 'text', {x, y, ...more}, says),
     fits = (says, room) => says.length * 0.56 * em < room,
@@ -119,19 +119,16 @@ write(
 );
 set(byId('verdict'), {class: data.broken ? 'broken' : ''});
 function link(parent, text, time, name = text) {
-  const button = parent.appendChild(document.createElement('button'));
-  button.textContent = text;
+  const button = put(parent, 'button', text);
   set(button, {'aria-label': name});
   button.onclick = () => show(time);
-  return button;
 }
 for (const {at, text} of data.marks) link(byId('marks'), text, at);
 for (const round of data.rounds) {
   const row = byId('rounds').querySelector('tbody').insertRow(),
     lasts = ([from, to]) => duration(to - from);
   link(row.insertCell(), round.number, round.fault[0], `Show the fault of round ${round.number}`);
-  for (const cell of [round.action, round.effects, lasts(round.fault)]) row.insertCell().textContent = cell;
+  for (const cell of [round.action, round.effects, lasts(round.fault)]) put(row, 'td', cell);
   link(row.insertCell(), lasts(round.wait), round.wait[0], `Show the longest wait of round ${round.number}`);
-  for (const cell of [round.acknowledged, round.refused, round.unknown, round.operations])
-    row.insertCell().textContent = cell;
+  for (const cell of [round.acknowledged, round.refused, round.unknown, round.operations]) put(row, 'td', cell);
 }
