@@ -1,6 +1,7 @@
 // ---- The stage: nodes, links and messages ----
 
-const stage = {places: {}, bodies: new Map(), links: new Map(), posts: new Map(), moving: false};
+// `drawn` has the drawings of nodes, links and messages. `unused` has the keys of those that this frame has not needed yet.
+const stage = {places: {}, drawn: new Map(), unused: new Set(), moving: false};
 const sizes = {}; // In pixels, measured when something changes its size, because measuring in every frame is slow.
 
 /** The labels of many nodes stand beside them, if the stage is wide enough. */
@@ -59,26 +60,32 @@ function drawStage(world, time, cluster, passed) {
     element(byId('ground'), 'path', {d, 'stroke-width': 2 * size + 92, class: 'gap'});
     element(byId('ground'), 'path', {d, 'stroke-width': 2 * size + 76});
   }
+  stage.unused = new Set(stage.drawn.keys());
   for (const a of all) for (const b of all) if (inOrder(a.id, b.id) < 0) drawLink(a, b);
   for (const node of all) drawBody(node, time, size, cluster, width);
-  forget(
-    stage.bodies,
-    all.map(node => 'n' + node.id),
-  );
-  forget(
-    stage.links,
-    all.flatMap(a => all.map(b => `l${a.id} ${b.id}`)),
-  );
   drawPosts(world, time, size);
+  for (const key of stage.unused) {
+    stage.drawn.get(key).group.remove();
+    stage.drawn.delete(key);
+  }
 }
 
-/** Removes what belongs to nodes that have not started at this moment. */
-function forget(drawn, names) {
-  for (const [name, {group}] of drawn)
-    if (!names.includes(name)) {
-      group.remove();
-      drawn.delete(name);
-    }
+/** A group with the parts that `fill` gives it. It is kept while each frame needs it, so that it keeps the focus. */
+function drawing(key, layer, fill) {
+  stage.unused.delete(key);
+  if (!stage.drawn.has(key)) {
+    const group = element(byId(layer), 'g');
+    stage.drawn.set(key, {group, ...fill(group)});
+  }
+  return stage.drawn.get(key);
+}
+
+const choosable = name => ({'data-on': name, tabindex: 0, role: 'button'});
+
+/** The distance between two places, and the direction as a vector of length 1. */
+function heading(from, to) {
+  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+  return {length, ux: (to.x - from.x) / length, uy: (to.y - from.y) / length};
 }
 
 function drawLink(a, b) {
@@ -87,25 +94,16 @@ function drawLink(a, b) {
     to = stage.places[b.id],
     there = a.cut.includes(b.id),
     back = b.cut.includes(a.id);
-  if (!stage.links.has(name)) {
-    const group = element(byId('links'), 'g', {
-      'data-on': name,
-      tabindex: 0,
-      role: 'button',
-      'aria-label': phrase('link', {a: a.id, b: b.id}),
-    });
-    stage.links.set(name, {
-      group,
+  const {group, line, bars, hit} = drawing(name, 'links', group => {
+    set(group, {...choosable(name), 'aria-label': phrase('link', {a: a.id, b: b.id})});
+    return {
       line: element(group, 'path'),
       bars: element(group, 'path', {class: 'bars'}),
       hit: element(group, 'path', {class: 'hit'}),
-    });
-  }
-  const {group, line, bars, hit} = stage.links.get(name),
-    length = Math.hypot(to.x - from.x, to.y - from.y) || 1,
-    d = `M${from.x} ${from.y}L${to.x} ${to.y}`;
-  const ux = (to.x - from.x) / length,
-    uy = (to.y - from.y) / length,
+    };
+  });
+  const d = `M${from.x} ${from.y}L${to.x} ${to.y}`,
+    {ux, uy} = heading(from, to),
     x = (from.x + to.x) / 2,
     y = (from.y + to.y) / 2;
   const bar = side => `M${x + side * 5 * ux - 7 * uy} ${y + side * 5 * uy + 7 * ux}l${14 * uy} ${-14 * ux}`;
@@ -120,25 +118,21 @@ function drawBody(node, time, size, {all, voters}, width) {
     at = stage.places[node.id],
     is = state(node),
     asks = is.endsWith('candidate');
-  if (!stage.bodies.has(name)) {
-    const group = element(byId('bodies'), 'g', {'data-on': name, tabindex: 0, role: 'button'});
-    stage.bodies.set(name, {
-      group,
-      tip: element(group, 'title'),
-      track: element(group, 'circle', {class: 'track'}),
-      timer: element(group, 'circle', {class: 'timer', pathLength: 100, transform: 'rotate(-90)'}),
-      shape: element(group, 'rect', {class: 'shape'}),
-      id: element(group, 'text', {class: 'id', dy: '.36em'}, node.id),
-      role: element(group, 'text', {class: 'role'}),
-      more: element(group, 'text', {class: 'more'}),
-    });
-  }
-  const body = stage.bodies.get(name),
-    half = size * (node.role === 'leader' ? 0.76 : 0.92),
+  const body = drawing(name, 'bodies', group => ({
+    tip: element(group, 'title'),
+    track: element(group, 'circle', {class: 'track'}),
+    timer: element(group, 'circle', {class: 'timer', pathLength: 100, transform: 'rotate(-90)'}),
+    shape: element(group, 'rect', {class: 'shape'}),
+    id: element(group, 'text', {class: 'id', dy: '.36em'}, node.id),
+    role: element(group, 'text', {class: 'role'}),
+    more: element(group, 'text', {class: 'more'}),
+  }));
+  const half = size * (node.role === 'leader' ? 0.76 : 0.92),
     left = Math.max(0, Math.min(1, (node.due - time) / run.longest));
   const side = hasSideLabels(all.length, width) ? Math.sign(Math.round((at.x - width / 2) / size)) : 0,
     aside = {x: side * (size + 16), style: `text-anchor:${['end', 'middle', 'start'][side + 1]}`};
   set(body.group, {
+    ...choosable(name),
     transform: `translate(${at.x} ${at.y})`,
     class: `node ${is}${chosen === name ? ' chosen' : ''}`,
     style: `--term:${colour(node.term)};--ink:${ink(node.term)}`,
@@ -159,9 +153,8 @@ function drawBody(node, time, size, {all, voters}, width) {
 const TICK = 'M-4 .5l3 3 5.5-6.5',
   CROSS = 'M-3.5-3.5l7 7M3.5-3.5l-7 7',
   ARROW = 'M-4 0h8M1-3.5l3.5 3.5L1 3.5';
-function glyph(parent, {message, entries, granted}, term) {
-  const group = element(parent, 'g'),
-    early = message.startsWith('pre'),
+function glyph(group, {message, entries, granted}, term) {
+  const early = message.startsWith('pre'),
     inner = early ? 'var(--fg)' : ink(term);
   const sign = (d, stroke) =>
     element(group, 'path', {d, stroke, fill: 'none', 'stroke-width': 2.2, 'stroke-linecap': 'round'});
@@ -182,36 +175,30 @@ function glyph(parent, {message, entries, granted}, term) {
     else if (granted === undefined) element(group, 'text', {dy: '.36em', fill: inner}, '?');
     else sign(granted ? TICK : CROSS, inner);
   }
-  return group;
 }
 
 /** Draws messages on their way. Each is visible for at least a fifth of a second. A lost one falls down at the middle of its link. */
 function drawPosts(world, time, size) {
-  const seen = new Set(),
-    now = playTime(time),
+  const now = playTime(time),
     fall = 0.6e6,
     first = after(run.posts, momentAt(now - 2 * fall) - 20 * pace.hop);
-  for (let i = first; i < run.posts.length && run.posts[i].at <= time && seen.size < 150; i++) {
+  for (let i = first, count = 0; i < run.posts.length && run.posts[i].at <= time && count < 150; i++) {
     const post = run.posts[i],
       begin = playTime(post.at),
       end = Math.max(post.end === null ? 0 : playTime(post.end), begin + fall / 3);
     const late = post.lost ? Math.max(0, now - end) / fall : 0;
     if (late > 1 || (!post.lost && now > end) || !stage.places[post.node] || !stage.places[post.to]) continue;
-    if (!stage.posts.has(post)) {
-      const mark = glyph(byId('post'), post, post.entries ? termAt(world.nodes[post.node], post.entries[1]) : post.term);
-      element(mark, 'circle', {r: post.message === 'heartbeat' ? 7 : 13, class: 'hit'});
-      stage.posts.set(post, mark);
-    }
-    seen.add(post);
+    count++;
+    const {group} = drawing(post, 'post', group => {
+      glyph(group, post, post.entries ? termAt(world.nodes[post.node], post.entries[1]) : post.term);
+      element(group, 'circle', {r: post.message === 'heartbeat' ? 7 : 13, class: 'hit'});
+    });
     const a = stage.places[post.node],
-      b = stage.places[post.to],
-      length = Math.hypot(b.x - a.x, b.y - a.y) || 1,
-      ux = (b.x - a.x) / length,
-      uy = (b.y - a.y) / length;
+      {length, ux, uy} = heading(a, stage.places[post.to]);
     const way = length - 2 * size - 24,
       gone = still ? 0.5 : Math.min(1, (now - begin) / (end - begin)),
       along = size + 12 + gone * (post.lost ? way / 2 - 8 : way);
-    set(stage.posts.get(post), {
+    set(group, {
       transform: `translate(${a.x + along * ux - 6 * uy} ${a.y + along * uy + 6 * ux + 16 * late * late})`,
       opacity: 1 - late,
       'data-on': postName(post),
@@ -219,9 +206,4 @@ function drawPosts(world, time, size) {
       style: player.follows && post.message === 'heartbeat' ? 'pointer-events:none' : '', // They would take clicks on links.
     });
   }
-  for (const [post, mark] of stage.posts)
-    if (!seen.has(post)) {
-      mark.remove();
-      stage.posts.delete(post);
-    }
 }

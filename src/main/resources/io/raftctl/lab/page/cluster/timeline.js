@@ -9,8 +9,8 @@ const below = []; // Drawings below the timeline that have its scale. They are d
 /** The place of a moment on the timeline, in pixels. */
 const place = at => view.left + ((axis().played(at) - view.from) / view.shown) * view.width;
 const tint = put(byId('line'), 'i'); // Its colour is read to find the colours of the present theme.
-const paint = name => {
-  tint.style.color = `var(--${name})`;
+const paint = hue => {
+  tint.style.color = hue;
   return getComputedStyle(tint).color;
 };
 
@@ -52,7 +52,7 @@ function drawLine(world, time) {
 
   const ratio = devicePixelRatio,
     c = canvas.getContext('2d'),
-    [fg, dim, line, soft, fault] = ['fg', 'dim', 'line', 'soft', 'fault'].map(paint);
+    [fg, dim, soft, fault] = ['fg', 'dim', 'soft', 'fault'].map(name => paint(`var(--${name})`));
   Object.assign(canvas, {width: width * ratio, height: (foot + 1.5 * em) * ratio});
   canvas.style.height = foot + 1.5 * em + 'px';
   c.scale(ratio, ratio);
@@ -69,13 +69,10 @@ function drawLine(world, time) {
     c.fillStyle = hue;
     c.fillRect(from, y, Math.max(1, to - from), high);
   };
-  const stroke = (hue, points, dash = []) => {
+  const stroke = (hue, path, dash = []) => {
     c.strokeStyle = hue;
     c.setLineDash(dash);
-    c.beginPath();
-    points.forEach(([px, py], i) => (i ? c.lineTo(px, py) : c.moveTo(px, py)));
-    c.stroke();
-    c.setLineDash([]);
+    c.stroke(new Path2D(path));
   };
   font(0.82);
   if (asked) text('clients', 0, 1.9 * em);
@@ -109,15 +106,7 @@ function drawLine(world, time) {
       taken[row] = Math.max(to + (known ? 6 : 36), begin + long + 6);
     }
     bar(fg, from, y + 1.1 * em, Math.max(to, from + 2), 2.5);
-    if (!known)
-      stroke(
-        fg,
-        [
-          [to, y + 1.1 * em + 1.2],
-          [to + 30, y + 1.1 * em + 1.2],
-        ],
-        [3, 4],
-      );
+    if (!known) stroke(fg, `M${to} ${y + 1.1 * em + 1.2}h30`, [3, 4]);
   }
   // Messages, if there is room to see that they take time.
   c.globalAlpha = 0.6;
@@ -135,11 +124,9 @@ function drawLine(world, time) {
   if (posts.length <= view.width)
     for (const post of posts) {
       const y = id => rowsTop + rowHeight * (ids.indexOf(id) + 0.5),
-        share = post.lost ? 0.5 : 1;
-      stroke(post.lost ? fault : dim, [
-        [x(post.at), y(post.node)],
-        [x(post.at) + (x(post.end) - x(post.at)) * share, y(post.node) + (y(post.to) - y(post.node)) * share],
-      ]);
+        share = post.lost ? 0.5 : 1,
+        way = [x(post.end) - x(post.at), y(post.to) - y(post.node)].map(whole => whole * share);
+      stroke(post.lost ? fault : dim, `M${x(post.at)} ${y(post.node)}l${way}`);
     }
   c.globalAlpha = 1;
   // Roles and terms: a leader is a broad bar, a candidate a narrower one, a follower a line.
@@ -149,29 +136,14 @@ function drawLine(world, time) {
         to = x(periods[n + 1]?.at ?? run.end),
         middle = rowsTop + rowHeight * (i + 0.5),
         is = state(period),
-        hue = period.term ? paint('t' + ((period.term + 5) % 6)) : line;
+        hue = paint(colour(period.term));
       if (to <= left || from > width || period.removed) return;
       const high = is === 'leader' ? rowHeight - 5 : is.endsWith('candidate') ? rowHeight * 0.5 : 4;
-      if (is === 'down' || is === 'paused')
-        stroke(
-          dim,
-          [
-            [from, middle],
-            [to, middle],
-          ],
-          [2, 4],
-        );
-      else if (is === 'pre-candidate')
-        stroke(hue, [
-          [from, middle - high / 2],
-          [to, middle - high / 2],
-          [to, middle + high / 2],
-          [from, middle + high / 2],
-          [from, middle - high / 2],
-        ]);
+      if (!alive(period)) stroke(dim, `M${from} ${middle}H${to}`, [2, 4]);
+      else if (is === 'pre-candidate') stroke(hue, `M${from} ${middle - high / 2}H${to}v${high}H${from}v${-high}`);
       else bar(hue, from, middle - high / 2, to, high);
       if (is === 'leader' && fits(`leads term ${period.term}`, to - from - 10))
-        text(`leads term ${period.term}`, from + 6, middle + 1, paint(period.term % 2 ? 'on-dark' : 'on-light'));
+        text(`leads term ${period.term}`, from + 6, middle + 1, paint(ink(period.term)));
     }),
   );
   for (const {at, end} of run.faults.filter(each => each.missing))
