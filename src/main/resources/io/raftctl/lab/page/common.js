@@ -29,6 +29,8 @@ const write = (target, text) => {
   if (target.textContent !== text) target.textContent = text;
 };
 
+const clamp = (value, min, max) => Math.max(min, Math.min(max, value));
+
 /** The colour of a term, and that of text on it. */
 const colour = term => (term ? `var(--t${(term + 5) % 6})` : 'var(--line)');
 const ink = term => (term ? `var(--on-${term % 2 ? 'dark' : 'light'})` : 'var(--fg)');

@@ -12,12 +12,12 @@ const number = id => (/^\d{1,18}$/.test(id) ? +id : Infinity);
 const inOrder = (a, b) => number(a) - number(b) || (a < b ? -1 : +(a > b));
 
 /** The index of the first element after a time, in a list that is in the order of time. */
-function after(list, time) {
+function after(list, time, field = 'at') {
   let low = 0,
     high = list.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (list[middle].at <= time) low = middle + 1;
+    if (list[middle][field] <= time) low = middle + 1;
     else high = middle;
   }
   return low;

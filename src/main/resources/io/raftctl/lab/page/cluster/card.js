@@ -144,17 +144,10 @@ function aboutRole(node, time, {leader, voters}) {
   if (!alive(node)) return say('node.' + (isUnreached(node) ? 'network' : state(node)));
   if (role === 'learner') return say('node.learner');
   if (!voters.includes(node)) return say('node.removed');
-  const name =
-    role === 'leader'
-      ? node === leader
-        ? role
-        : 'stale'
-      : role.endsWith('candidate')
-        ? 'candidate'
-        : node.leader
-          ? 'follower'
-          : 'waiting';
-  return say(`node.${name}${due ? '.due' : ''}`, {votes, need: needed(node), leader: node.leader, left});
+  const sayAs = name => say(`node.${name}${due ? '.due' : ''}`, {votes, need: needed(node), leader: node.leader, left});
+  if (role === 'leader') return sayAs(node === leader ? 'leader' : 'stale');
+  if (role.endsWith('candidate')) return sayAs('candidate');
+  return sayAs(node.leader ? 'follower' : 'waiting');
 }
 
 function aboutEntry({term, index}, cluster) {

@@ -123,23 +123,15 @@ function addOwn(time) {
 function unheard({all}) {
   const isOld = (source.isLost || source.isBehind) && player.follows;
   set(document.body, {class: !all.length ? 'none' : isOld ? 'lost' : ''});
+  if (all.length && !isOld) return null;
   if (all.length)
-    return (
-      isOld && [
-        ...(source.isLost
-          ? ['The connection to the node is lost.', 'Trying again', '.']
-          : ['Connecting to the nodes …', '', '']),
-        `This is the state at ${clock(run.end)}.`,
-      ]
-    );
-  if (data.rounds)
     return [
-      'The nodes have sent no events.',
-      '',
-      '',
-      'Nodes of earlier releases cannot send them. So this page shows answers and faults only.',
+      source.isLost ? ['The connection to the node is lost.', 'Trying again', '.'] : ['Connecting to the nodes …'],
+      `This is the state at ${clock(run.end)}.`,
     ];
+  if (data.rounds)
+    return [['The nodes have sent no events.'], 'Nodes of earlier releases cannot send them. So this page shows answers and faults only.'];
   return source.live
-    ? ['Connecting to the nodes …', '', '', 'If this takes long: “raftctl status” shows which nodes answer.']
-    : ['Nothing happened in this recording.', '', '', '“raftctl scenario ls” lists scenarios in which something does.'];
+    ? [['Connecting to the nodes …'], 'If this takes long: “raftctl status” shows which nodes answer.']
+    : [['Nothing happened in this recording.'], '“raftctl scenario ls” lists scenarios in which something does.'];
 }

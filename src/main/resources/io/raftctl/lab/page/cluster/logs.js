@@ -14,17 +14,12 @@ function columns(all, marked, room = sizes.columns) {
     shown = new Set([...wanted].filter(index => index > 0).slice(0, room / 2));
   for (let index = Math.max(0, ...marked, ...all.map(node => node.last)); index > 0 && shown.size < room; index--)
     shown.add(index);
-  const list = [...shown]
-    .sort((a, b) => a - b)
-    .flatMap((index, i, sorted) => {
-      const before = sorted[i - 1] ?? 0;
-      return index - before > 1
-        ? [
-            [before + 1, index - 1],
-            [index, index],
-          ]
-        : [[index, index]];
-    });
+  const list = [];
+  for (const index of [...shown].sort((a, b) => a - b)) {
+    const before = list.at(-1)?.[1] ?? 0;
+    if (index - before > 1) list.push([before + 1, index - 1]);
+    list.push([index, index]);
+  }
   return list.length > sizes.columns && room > 2 ? columns(all, marked, room - 1) : list;
 }
 
@@ -106,14 +101,8 @@ function drawLogs({all, leader}, time) {
     while (row.cells.length > cells.length) row.lastChild.remove();
   });
   while (table.rows.length > rows.length + 1) table.deleteRow(-1);
-  write(
-    byId('hint'),
-    unrecorded.length
-      ? say('logs.unrecorded', {nodes: unrecorded}).text
-      : list.length
-        ? legend(entries.flat())
-        : 'The logs are empty. The first leader writes the first entry.',
-  );
+  const hint = list.length ? legend(entries.flat()) : 'The logs are empty. The first leader writes the first entry.';
+  write(byId('hint'), unrecorded.length ? say('logs.unrecorded', {nodes: unrecorded}).text : hint);
 }
 
 /** The meanings of the signs that these cells have. */
@@ -154,13 +143,9 @@ function cellOf(node, [from, end], leader) {
     term = termAt(node, to),
     stored = node.log[0]?.[0] ?? node.last + 1;
   if (node.unrecorded && to > node.commit) return {}; // The log may have another entry here by now.
-  if (!term)
-    return to < stored && to <= node.snapshot
-      ? {
-          name: 'snapshot',
-          title: `In the snapshot of node ${node.id}, which contains all entries up to ${node.snapshot}`,
-        }
-      : {};
+  if (!term && to < stored && to <= node.snapshot)
+    return {name: 'snapshot', title: `In the snapshot of node ${node.id}, which contains all entries up to ${node.snapshot}`};
+  if (!term) return {};
   const name = run.names.get(term + '.' + to) ?? '·',
     known = to <= (isDown(node) ? node.snapshot : node.commit), // A snapshot is on the disk, and has only committed entries.
     isCut = from < stored && from <= node.snapshot, // The first of these folded entries are only in a snapshot.

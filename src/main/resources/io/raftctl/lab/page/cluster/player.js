@@ -34,13 +34,13 @@ function startRate() {
 function draw(passed) {
   const world = joinedOnly(run.worldAt(player.time)),
     cluster = summaryOf(world),
-    [who, works, rest, help] = unheard(cluster) || sentence(cluster),
+    [[who, works = '', rest = ''], help] = unheard(cluster) ?? [sentence(cluster), aside(cluster)],
     title = byId('sentence');
   if (title.textContent !== `${who} ${works}${rest}`) {
     title.replaceChildren(who + ' ');
     put(title, 'b', works, works.split(' ')[1]).after(rest);
   }
-  write(byId('aside'), help ?? aside(cluster));
+  write(byId('aside'), help);
   drawStage(world, player.time, cluster, passed);
   if (!player.playing || ++frames % 4 === 0) {
     // Nobody reads faster than that.
@@ -125,7 +125,7 @@ function renewCaption(micros) {
  */
 function jump(time, more = {}) {
   Object.assign(player, {
-    time: Math.max(run.begin, Math.min(run.end, time)),
+    time: clamp(time, run.begin, run.end),
     playing: false,
     follows: false,
     shown: null,

@@ -8,7 +8,7 @@ class Run {
   begin = 0; // The first moment that is kept.
   known = 0; // All events up to this time have arrived.
   events = [];
-  frames = []; // The world before every 500th event or so, so that any moment is near one.
+  frames = []; // The world before every 500th event, so that any moment is near one.
   head = emptyWorld();
   names = new Map(); // 'term.index': the content of the entry. Term and index name the same entry on all nodes.
   posts = []; // Messages, in the order in which they were sent.
@@ -48,7 +48,6 @@ class Run {
       this.#forget();
     const event = this.#dated(original);
     if (!this.events.length) this.first = this.begin = event.at;
-    if (this.events.length - (this.frames.at(-1)?.next ?? -500) >= 500) this.frames.push(copy(this.head));
     this.events.push(event);
     const {node, what, now = {}, at} = event,
       was = {...(this.head.nodes[node] ?? blank(node))};
@@ -62,7 +61,7 @@ class Run {
     if (what === 'gap' && !node) this.#miss(at);
     if (['sends', 'receives', 'loses'].includes(what)) this.#post(event, was);
     this.longest = Math.max(this.longest, now.wait ?? 0);
-    fold(this.head, event);
+    this.#advanceHead(event);
     const told = explain(event, was, this);
     if (told) this.moments.push({at, nodes: [node, event.to], ...told});
     // A leader may step down and replace entries in one event, whose sentence is about the first.
@@ -151,7 +150,10 @@ class Run {
     const detailed = this.events[count]?.at ?? this.end;
     flush(Math.max(since, kept.at(-1)?.at ?? 0));
     this.events = kept.concat(this.events.slice(count));
-    this.#reindex();
+    this.head = emptyWorld();
+    this.frames = [];
+    this.#near = null;
+    for (const event of this.events) this.#advanceHead(event);
     this.#drop(since, detailed);
   }
 
@@ -162,15 +164,9 @@ class Run {
     );
   }
 
-  #reindex() {
-    const world = emptyWorld();
-    this.frames = [];
-    for (const event of this.events) {
-      if (world.next % 500 === 0) this.frames.push(copy(world));
-      fold(world, event);
-    }
-    this.head = world;
-    this.#near = null;
+  #advanceHead(event) {
+    if (this.head.next % 500 === 0) this.frames.push(copy(this.head));
+    fold(this.head, event);
   }
 
   /** Drops what was noted about forgotten events. */
@@ -235,16 +231,10 @@ class Pace {
 
   /** The value of `to` where `from` has this value. */
   #map(value, from, to) {
-    let low = 0,
-      high = this.points.length - 1;
-    while (high - low > 1) {
-      const middle = (low + high) >> 1;
-      if (this.points[middle][from] <= value) low = middle;
-      else high = middle;
-    }
-    const a = this.points[low],
-      b = this.points[high];
-    return a === b ? value : a[to] + ((value - a[from]) / (b[from] - a[from])) * (b[to] - a[to]);
+    if (this.points.length < 2) return value;
+    const next = clamp(after(this.points, value, from), 1, this.points.length - 1),
+      [a, b] = this.points.slice(next - 1, next + 1);
+    return a[to] + ((value - a[from]) / (b[from] - a[from])) * (b[to] - a[to]);
   }
 
   /** The time that it takes to play the run up to a moment. */

@@ -171,7 +171,7 @@ function sentence(cluster) {
 /** The reasons for the headline: the leader or why there is none, the faults, and former leaders. */
 function reasons(cluster) {
   const named = test => cluster.all.filter(test).map(node => node.id),
-    down = named(node => !node.up && node.obstacle !== 'network'),
+    down = named(isDown),
     paused = named(node => node.up && node.paused);
   const isElecting = !silentIds(cluster.voters).length && !refusesWrites(cluster);
   return [

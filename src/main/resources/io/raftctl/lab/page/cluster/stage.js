@@ -128,7 +128,7 @@ function drawBody(node, time, size, {all, voters}, width) {
     more: element(group, 'text', {class: 'more'}),
   }));
   const half = size * (node.role === 'leader' ? 0.76 : 0.92),
-    left = Math.max(0, Math.min(1, (node.due - time) / run.longest));
+    left = clamp((node.due - time) / run.longest, 0, 1);
   const side = hasSideLabels(all.length, width) ? Math.sign(Math.round((at.x - width / 2) / size)) : 0,
     aside = {x: side * (size + 16), style: `text-anchor:${['end', 'middle', 'start'][side + 1]}`};
   set(body.group, {

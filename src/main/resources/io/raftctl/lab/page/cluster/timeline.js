@@ -20,7 +20,7 @@ function turn(time) {
     span = Math.min(whole, view.span || (source.live ? 60e6 : whole));
   if (player.follows) view.from = whole - span;
   else if (time < view.from || time > view.from + span) view.from = time - span * 0.1;
-  view.from = Math.max(0, Math.min(whole - span, view.from));
+  view.from = clamp(view.from, 0, whole - span);
   return span;
 }
 

@@ -155,7 +155,7 @@ function choose(i) {
 function step(way) {
   const list = visits().filter(i => i >= firstShown()),
     at = list.indexOf(chosen);
-  choose(list[Math.max(0, Math.min(list.length - 1, at + way))]);
+  choose(list[clamp(at + way, 0, list.length - 1)]);
 }
 
 const keys = {ArrowLeft: () => step(-1), ArrowRight: () => step(1), Escape: () => choose(null)};
