@@ -86,6 +86,7 @@ function drawLogs({all, leader}, time) {
       const made = row.cells[n] ?? put(row, i && n ? 'td' : 'th'); // Kept, so that it keeps the focus.
       if (!made.firstChild) for (const name of ['span', 'small', 'del']) put(made, name);
       write(made.firstChild, String(cell.says ?? ''));
+      set(made.firstChild, {'data-label': cell.marks ?? ''});
       write(made.children[1], String(cell.note ?? ''));
       write(made.lastChild, cell.old ?? '');
       set(made, {
@@ -121,7 +122,7 @@ const legend = cells =>
 function indexMarks(peers, node, [from, to]) {
   const [, next, match] = peers.find(([id]) => id === node.id) ?? [];
   const marks = Object.entries({matchIndex: match, nextIndex: next}).filter(([, index]) => from <= index && index <= to);
-  return marks.length > 1 ? 'both' : marks[0]?.[0];
+  return marks.length > 1 ? 'match, next' : marks[0]?.[0];
 }
 
 const labelOf = name => (name === 'configuration' ? 'config' : name === 'joint configuration' ? 'joint' : brief(name));
