@@ -136,15 +136,14 @@ function jump(time, more = {}) {
   source.moment = null;
   clearTimeout(jump.soon);
   jump.soon = setTimeout(() => {
-    if (player.follows) address.delete('t');
-    else address.set('t', ((run.origin + player.time) / 1e6).toFixed(6));
-    if (source.live && player.shown?.at === player.time) address.set('event', eventName(player.shown));
-    else address.delete('event');
-    if (chosen) address.set('on', chosen);
-    else address.delete('on');
+    setInAddress('t', !player.follows && ((run.origin + player.time) / 1e6).toFixed(6));
+    setInAddress('event', source.live && player.shown?.at === player.time && eventName(player.shown));
+    setInAddress('on', chosen);
     history.replaceState(null, '', '#' + address);
   }, 200);
 }
+
+const setInAddress = (name, value) => (value ? address.set(name, value) : address.delete(name));
 
 function choose(name) {
   chosen = name === chosen ? null : name;

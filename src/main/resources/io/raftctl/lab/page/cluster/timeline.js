@@ -159,7 +159,7 @@ function drawLine(world, time) {
       half = c.measureText(says).width / 2;
     if (middle - half >= left - em && middle + half <= width) text(says, middle, foot + 0.8 * em);
   }
-  for (const drawing of below) drawing();
+  for (const drawBelow of below) drawBelow();
 }
 
 /** Moments at regular distances, each at least so many microseconds after the one before. */

@@ -63,8 +63,7 @@ function showHarm(parent, withRule, withoutRule) {
     loadRun(isBroken ? withoutRule : withRule, end, isBroken);
     set(kept, {'aria-pressed': !isBroken});
     set(broken, {'aria-pressed': isBroken});
-    if (isBroken) address.delete('rule');
-    else address.set('rule', 'on');
+    setInAddress('rule', !isBroken && 'on');
     jump(player.time);
   }
   keys.r = () => flip(broken.ariaPressed === 'false');
