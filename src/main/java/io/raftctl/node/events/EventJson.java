@@ -22,7 +22,7 @@ public final class EventJson {
   private final TreeMap<NodeId, JsonObject> sent = new TreeMap<>();
 
   public JsonObject of(Event event) {
-    JsonObject json = JsonData.of("at", event.atMicros());
+    JsonData json = JsonData.of("at", event.atMicros());
     if (event.node() != null) {
       json.put("node", event.node().value());
     }
@@ -85,6 +85,10 @@ public final class EventJson {
     return new JsonArray(List.of(peer.node().value(), peer.nextIndex(), peer.matchIndex()));
   }
 
+  private static JsonArray pair(EntryId entry) {
+    return pair(entry.term(), entry.index());
+  }
+
   private static JsonArray pair(long first, long second) {
     return new JsonArray(List.of(first, second));
   }
@@ -93,99 +97,66 @@ public final class EventJson {
     return new JsonArray(nodes.stream().map(NodeId::value).toList());
   }
 
-  private static void put(JsonObject json, Occurrence what) {
+  private static void put(JsonData json, Occurrence what) {
     switch (what) {
       case Event.Sends(NodeId to, MessageSummary message) -> {
-        json.put("what", "sends");
-        json.put("to", to.value());
-        put(json, message);
-        json.put("term", message.term());
-        if (message.detail() != null) {
-          put(json, message.detail());
-        }
+        put(json.and("what", "sends").and("to", to.value()), message);
+        put(json.and("term", message.term()), message.detail());
       }
-      case Event.Receives(NodeId from, MessageSummary message) -> {
-        json.put("what", "receives");
-        json.put("from", from.value());
-        put(json, message);
-      }
-      case Event.Loses(NodeId to, MessageSummary message) -> {
-        json.put("what", "loses");
-        json.put("to", to.value());
-        put(json, message);
-      }
-      case Event.Appends(EntryId id, EntryContent entry) -> put(json, "appends", id, entry);
-      case Event.Holds(EntryId id, EntryContent entry) -> put(json, "holds", id, entry);
-      case Event.Commits(long index, List<NodeId> by) -> {
-        json.put("what", "commits");
-        json.put("index", index);
-        json.put("by", ids(by));
-      }
-      case Event.Damaged() -> json.put("what", "damaged");
-      case Event.Gap(long count) -> {
-        json.put("what", "gap");
-        json.put("count", count);
-      }
-      case Event.Asks(long call, String command) -> {
-        json.put("what", "asks");
-        json.put("call", call);
-        json.put("command", command);
-      }
+      case Event.Receives(NodeId from, MessageSummary message) ->
+          put(json.and("what", "receives").and("from", from.value()), message);
+      case Event.Loses(NodeId to, MessageSummary message) ->
+          put(json.and("what", "loses").and("to", to.value()), message);
+      case Event.Appends it -> put(json.and("what", "appends"), it.id(), it.entry().inWords());
+      case Event.Holds it -> put(json.and("what", "holds"), it.id(), it.entry().inWords());
+      case Event.Commits(long index, List<NodeId> by) ->
+          json.and("what", "commits").and("index", index).and("by", ids(by));
+      case Event.Damaged() -> json.and("what", "damaged");
+      case Event.Gap(long count) -> json.and("what", "gap").and("count", count);
+      case Event.Asks(long call, String command) ->
+          json.and("what", "asks").and("call", call).and("command", command);
       case Event.Finishes(long call, Event.Conclusion outcome, String reply) -> {
-        json.put("what", "finishes");
-        json.put("call", call);
-        json.put("outcome", outcome.word());
+        json.and("what", "finishes").and("call", call).and("outcome", outcome.word());
         if (reply != null) {
-          json.put("reply", reply);
+          json.and("reply", reply);
         }
       }
-      case Event.Says(String text) -> {
-        json.put("what", "says");
-        json.put("text", text);
-      }
-      case Event.ProcessChange process -> json.put("what", word(process));
+      case Event.Says(String text) -> json.and("what", "says").and("text", text);
+      case Event.ProcessChange process -> json.and("what", word(process));
     }
   }
 
-  private static void put(JsonObject json, String what, EntryId id, EntryContent entry) {
-    EntryText text = entry.inWords();
-    json.put("what", what);
-    json.put("index", id.index());
-    json.put("term", id.term());
+  private static void put(JsonData json, EntryId id, EntryText text) {
+    json.and("index", id.index()).and("term", id.term());
     if (text.equals(EntryText.JOINT)) {
-      json.put("kind", EntryText.CONFIGURATION.text());
-      json.put("joint", true);
+      json.and("kind", EntryText.CONFIGURATION.text()).and("joint", true);
     } else {
-      json.put(text.command() ? "command" : "kind", text.text());
+      json.and(text.command() ? "command" : "kind", text.text());
     }
   }
 
-  private static void put(JsonObject json, MessageSummary message) {
-    json.put("message", word(message.kind()));
-    json.put("id", message.id());
+  private static void put(JsonData json, MessageSummary message) {
+    json.and("message", word(message.kind())).and("id", message.id());
   }
 
-  private static void put(JsonObject json, MessageSummary.Detail detail) {
+  private static void put(JsonData json, MessageSummary.@Nullable Detail detail) {
     switch (detail) {
-      case MessageSummary.Range(long first, long last) -> json.put("entries", pair(first, last));
-      case MessageSummary.Append(EntryId previous, long last, long commit) -> {
-        json.put("entries", pair(previous.index() + 1, last));
-        json.put("previous", pair(previous.term(), previous.index()));
-        json.put("commit", commit);
-      }
-      case MessageSummary.Commit(long index) -> json.put("commit", index);
-      case MessageSummary.Rejection(EntryId previous, long conflict) -> {
-        json.put("previous", pair(previous.term(), previous.index()));
-        json.put("conflict", conflict);
-      }
-      case MessageSummary.Candidate(EntryId last) ->
-          json.put("last", pair(last.term(), last.index()));
+      case null -> {}
+      case MessageSummary.Range(long first, long last) -> json.and("entries", pair(first, last));
+      case MessageSummary.Append(EntryId previous, long last, long commit) ->
+          json.and("entries", pair(previous.index() + 1, last))
+              .and("previous", pair(previous))
+              .and("commit", commit);
+      case MessageSummary.Commit(long index) -> json.and("commit", index);
+      case MessageSummary.Rejection(EntryId previous, long conflict) ->
+          json.and("previous", pair(previous)).and("conflict", conflict);
+      case MessageSummary.Candidate(EntryId last) -> json.and("last", pair(last));
       case MessageSummary.Vote(boolean granted, VoteRefusal because) -> {
-        json.put("granted", granted);
+        json.and("granted", granted);
         if (because != null) {
-          json.put("because", word(because.reason()));
-          json.put("own", pair(because.own().term(), because.own().index()));
-          json.put("theirs", pair(because.theirs().term(), because.theirs().index()));
+          json.and("because", word(because.reason()))
+              .and("own", pair(because.own()))
+              .and("theirs", pair(because.theirs()));
         }
       }
     }

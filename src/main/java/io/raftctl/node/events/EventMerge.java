@@ -235,11 +235,8 @@ public final class EventMerge {
     Set<String> cut = cut(node, source);
     if (!cut.equals(source.mergedCut)) {
       source.mergedCut = cut;
-      JsonObject event = new JsonObject();
-      event.put("at", lastMicros);
-      event.put("node", node);
-      event.put("now", JsonData.of("cut", new JsonArray(cut)));
-      events.add(event);
+      JsonObject now = JsonData.of("cut", new JsonArray(cut));
+      events.add(JsonData.of("at", lastMicros).and("node", node).and("now", now));
     }
   }
 

@@ -7,11 +7,10 @@ import io.raftctl.node.events.NodeState.Timeout;
 import io.raftctl.raft.EntryId;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Reads events from the objects of [EventJson], in their order. One instance reads one recording.
@@ -58,12 +57,12 @@ public final class EventParser {
         ids(now, "votes", old.votes()),
         new Timeout(
             due(now, old.timeout().dueMicros()), now.getLong("wait", old.timeout().wholeMicros())),
-        log(now, old.log()),
+        rows(now, "log", run -> new EntryId(run.getLong(1), run.getLong(0)), old.log()),
         now.getLong("last", old.last()),
         now.getLong("commit", old.commit()),
         now.getLong("applied", old.applied()),
         now.getLong("snapshot", old.snapshot()),
-        peers(now, old.peers()),
+        rows(now, "peers", EventParser::peer, old.peers()),
         now.getBoolean("unrecorded", old.unrecorded()),
         now.has("obstacle")
             ? constant(Obstacle.values(), now.getString("obstacle"))
@@ -158,31 +157,19 @@ public final class EventParser {
     return new EntryId(pair.getLong(0), pair.getLong(1));
   }
 
-  /// The runs `[first index, term]` of a log.
-  private static List<EntryId> log(JsonObject now, List<EntryId> old) {
-    JsonArray runs = now.getArray("log");
-    if (runs == null) {
-      return old;
-    }
-    List<EntryId> log = new ArrayList<>();
-    for (int run = 0; run < runs.size(); run++) {
-      JsonArray pair = runs.getArray(run, new JsonArray());
-      log.add(new EntryId(pair.getLong(1), pair.getLong(0)));
-    }
-    return List.copyOf(log);
+  /// An array of arrays, such as the runs `[first index, term]` of a log.
+  private static <T> List<T> rows(
+      JsonObject now, String field, Function<JsonArray, T> parser, List<T> old) {
+    JsonArray rows = now.getArray(field);
+    return rows == null
+        ? old
+        : rows.stream()
+            .map(row -> parser.apply(row instanceof JsonArray it ? it : new JsonArray()))
+            .toList();
   }
 
-  private static List<NodeState.Peer> peers(JsonObject now, List<NodeState.Peer> old) {
-    JsonArray peers = now.getArray("peers");
-    return peers == null
-        ? old
-        : IntStream.range(0, peers.size())
-            .mapToObj(peer -> peers.getArray(peer, new JsonArray()))
-            .map(
-                it ->
-                    new NodeState.Peer(
-                        new NodeId(it.getString(0, "")), it.getLong(1), it.getLong(2)))
-            .toList();
+  private static NodeState.Peer peer(JsonArray row) {
+    return new NodeState.Peer(new NodeId(row.getString(0, "")), row.getLong(1), row.getLong(2));
   }
 
   private static NodeId id(JsonObject json, String field) {

@@ -82,19 +82,11 @@ public record MessageSummary(Kind kind, long id, long term, @Nullable Detail det
       case Message.RequestPreVote it ->
           new MessageSummary(Kind.PRE_VOTE_REQUEST, it.term(), it.term(), new Candidate(it.last()));
       case Message.PreVoteReply it ->
-          new MessageSummary(
-              Kind.PRE_VOTE,
-              it.askedTerm(),
-              it.term(),
-              reason == null ? new Vote(it.granted(), null) : reason);
+          new MessageSummary(Kind.PRE_VOTE, it.askedTerm(), it.term(), vote(it.granted(), reason));
       case Message.RequestVote it ->
           new MessageSummary(Kind.VOTE_REQUEST, it.term(), it.term(), new Candidate(it.last()));
       case Message.VoteReply it ->
-          new MessageSummary(
-              Kind.VOTE,
-              it.term(),
-              it.term(),
-              reason == null ? new Vote(it.granted(), null) : reason);
+          new MessageSummary(Kind.VOTE, it.term(), it.term(), vote(it.granted(), reason));
       case Message.TimeoutNow it -> new MessageSummary(Kind.TRANSFER, it.term(), it.term(), null);
       case Message.InstallSnapshot it ->
           new MessageSummary(Kind.SNAPSHOT, it.chunk().position(), it.term(), null);
@@ -108,5 +100,9 @@ public record MessageSummary(Kind kind, long id, long term, @Nullable Detail det
               new Range(it.entries().getFirst().index(), it.entries().getLast().index()));
       default -> null;
     };
+  }
+
+  private static Detail vote(boolean granted, @Nullable Detail reason) {
+    return reason == null ? new Vote(granted, null) : reason;
   }
 }
