@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -27,19 +26,19 @@ import org.jspecify.annotations.Nullable;
 /// @param leader the leader that a majority follows, or null
 /// @param reach the voters that are connected with the leader, or with the best connected voter
 /// @param committed the committed entries so far. A leader may not know yet that they are committed
-/// @param led whether a node has had a leader so far
-/// @param late the nodes that may have run before their first known event, see [LateNodes]
+/// @param silent the voters of which no event is known at this moment, because a node loses its
+///   events when it ends
 record ClusterSummary(
     NavigableMap<NodeId, NodeState> all,
     List<NodeId> voters,
     @Nullable NodeId leader,
     List<NodeId> reach,
     CommittedLog committed,
-    boolean led,
-    Set<NodeId> late) {
+    List<NodeId> silent) {
 
+  /// @param mayHaveRun whether a voter without events may have run; if not, it has not started yet
   static ClusterSummary of(
-      Map<NodeId, NodeState> nodes, CommittedLog committed, boolean led, Set<NodeId> late) {
+      Map<NodeId, NodeState> nodes, CommittedLog committed, Predicate<NodeId> mayHaveRun) {
     List<NodeId> voters =
         nodes.entrySet().stream()
             .filter(node -> !node.getValue().voters().isEmpty())
@@ -60,7 +59,9 @@ record ClusterSummary(
                 .map(id -> around(id, voters, all))
                 .max(Comparator.comparingInt(List::size))
                 .orElse(List.of());
-    return new ClusterSummary(all, voters, leader, reach, committed, led, late);
+    List<NodeId> silent =
+        voters.stream().filter(it -> !all.containsKey(it) && mayHaveRun.test(it)).toList();
+    return new ClusterSummary(all, voters, leader, reach, committed, silent);
   }
 
   /// Whether to show a node that is not a voter. It must know the members, and run or be a learner.
@@ -167,15 +168,6 @@ record ClusterSummary(
   /// all committed entries.
   long commit(NodeId id) {
     return id.equals(leader) ? committed.last() : state(id).commit();
-  }
-
-  /// The voters of which no event is known at this moment, because a node loses its events when it
-  /// ends. Until a node has had a leader, such voters count as not started yet, unless they are
-  /// late.
-  List<NodeId> silent() {
-    return voters.stream()
-        .filter(it -> !all.containsKey(it) && (led || late.contains(it)))
-        .toList();
   }
 
   /// The nodes whose logs at this moment are unknown.

@@ -139,7 +139,8 @@ public final class ExplainedRun implements Consumer<Event> {
   }
 
   private ClusterSummary summary() {
-    return ClusterSummary.of(nodes, committed, led, late);
+    // Until a node has had a leader, voters without events have not started, unless they are late.
+    return ClusterSummary.of(nodes, committed, node -> led || late.contains(node));
   }
 
   /// The leader of a majority, or null.
