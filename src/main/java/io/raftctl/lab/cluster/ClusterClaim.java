@@ -3,6 +3,7 @@ package io.raftctl.lab.cluster;
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
+import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.NodeTimes;
@@ -27,6 +28,8 @@ final class ClusterClaim {
 
   private final ClusterPlan plan;
   private final ClusterRegistry registry;
+
+  // The state of the directory before the first attempt.
   private Optional<ClusterDescription> replaced = Optional.empty();
   private List<String> nodesWithData = List.of();
 
@@ -59,14 +62,28 @@ final class ClusterClaim {
         });
   }
 
-  /// The description that the first attempt has replaced; empty for a new cluster.
-  Optional<ClusterDescription> replaced() {
-    return replaced;
-  }
-
-  /// The ids of the nodes that had data before the first attempt.
-  List<String> nodesWithData() {
-    return nodesWithData;
+  /// Undoes the changes of a refused start, so that the corrected command starts anew.
+  ///
+  /// @param earlier the choices before this start
+  /// @param made whether this start created the directory
+  void undo(ClusterDirectory.Choices earlier, boolean made) {
+    ClusterDirectory directory = plan.directory();
+    if (replaced.isPresent()) {
+      directory.restore(earlier);
+      for (String node : directory.ids()) {
+        if (!nodesWithData.contains(node)) {
+          directory.forget(node); // As after `--restore`.
+        }
+      }
+      directory.write(replaced.get()); // This comes last, because it ends the claim.
+      return;
+    }
+    if (made || plan.ephemeral()) {
+      directory.delete();
+    } else {
+      directory.clear();
+    }
+    registry.remove(plan.name(), directory.path());
   }
 
   private void refuseIfRunning(

@@ -8,7 +8,6 @@ import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.security.ClientCredentials;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -113,7 +112,7 @@ final class ClusterStart {
       prepare(description);
       credentials = plan.directory().credentials();
     } catch (ClusterException e) {
-      undo(claim, earlier, made);
+      claim.undo(earlier, made);
       throw e;
     }
     try {
@@ -132,31 +131,6 @@ final class ClusterStart {
     if (command != null) {
       ProgramTrial.require(command, plan.directory().path());
     }
-  }
-
-  /// Undoes the changes of a refused start, so that the corrected command starts anew.
-  ///
-  /// @param earlier the choices before this start
-  /// @param made whether this start created the directory
-  private void undo(ClusterClaim claim, ClusterDirectory.Choices earlier, boolean made) {
-    ClusterDirectory directory = plan.directory();
-    Optional<ClusterDescription> replaced = claim.replaced();
-    if (replaced.isPresent()) {
-      directory.restore(earlier);
-      for (String node : directory.ids()) {
-        if (!claim.nodesWithData().contains(node)) {
-          directory.forget(node); // As after `--restore`.
-        }
-      }
-      directory.write(replaced.get()); // This comes last, because it ends the claim.
-      return;
-    }
-    if (made || plan.ephemeral()) {
-      directory.delete();
-    } else {
-      directory.clear();
-    }
-    registry.remove(plan.name(), directory.path());
   }
 
   /// Starts the nodes. If another program took a port after the check and before the start, this
@@ -180,8 +154,7 @@ final class ClusterStart {
           throw e;
         }
       }
-      int next = new Ports(description.basePort().orElse(0), description.nodes().size()).next();
-      description = claim.take(next);
+      description = claim.take(description.basePort().orElse(0) + Ports.BLOCK);
     }
   }
 }

@@ -126,11 +126,6 @@ public record Ports(int base, int nodes) {
     return base + index + HTTP_DISTANCE;
   }
 
-  /// The first port of the next block.
-  public int next() {
-    return base + BLOCK;
-  }
-
   public boolean valid() {
     return base >= 1 && base <= baseMax(nodes);
   }
