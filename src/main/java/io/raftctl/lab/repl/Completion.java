@@ -13,7 +13,7 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
 /// The suggestions for Tab: commands, then nodes or keys, depending on the command.
-final class Completion implements Completer {
+record Completion(Interpreter interpreter, Monitor monitor) implements Completer {
   private static final Set<String> VERBS_ON_KEYS =
       Set.of("get", "put", "del", "cas", "incr", "keys", "history", "watch");
   private static final Set<String> VERBS_ON_NODES =
@@ -32,16 +32,6 @@ final class Completion implements Completer {
           "cut",
           "clock");
   private static final List<String> NODE_OPTIONS = List.of("--node", "--from", "--to");
-
-  private final Interpreter interpreter;
-  private final Cluster cluster;
-  private final Monitor monitor;
-
-  Completion(Interpreter interpreter, Monitor monitor) {
-    this.interpreter = interpreter;
-    this.cluster = interpreter.cluster();
-    this.monitor = monitor;
-  }
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
@@ -93,12 +83,12 @@ final class Completion implements Completer {
     if (verb.equals("wait")) {
       return before.size() == 1 ? ClusterVerbs.CONDITIONS.stream() : Stream.empty();
     }
-    List<String> choices = before.size() == 1 ? cluster.choices(verb) : List.of();
+    List<String> choices = before.size() == 1 ? interpreter.cluster().choices(verb) : List.of();
     return choices.isEmpty() ? keys(before, begun) : choices.stream();
   }
 
   private Stream<String> nodes() {
-    return Stream.concat(cluster.ids().stream(), Cluster.WORDS.stream());
+    return Stream.concat(interpreter.cluster().ids().stream(), Cluster.WORDS.stream());
   }
 
   private Stream<String> keys(List<String> before, String begun) {
@@ -106,6 +96,6 @@ final class Completion implements Completer {
       return Stream.empty();
     }
     return monitor.latest().leader().stream()
-        .flatMap(leader -> cluster.keys(leader.id(), begun).stream());
+        .flatMap(leader -> interpreter.cluster().keys(leader.id(), begun).stream());
   }
 }

@@ -1,9 +1,7 @@
 package io.raftctl.lab.repl;
 
 import io.raftctl.api.status.Observation;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Turns observations into notices for the user: a new leader, a lost quorum, and a restored one.
 ///
@@ -19,16 +17,8 @@ final class Notices {
 
   /// The notices for this observation.
   List<String> next(Observation view) {
-    List<String> notices = new ArrayList<>();
-    Optional<Observation.Leader> seen = view.leader();
-    if (seen.isPresent()) {
-      viewsWithoutLeader = 0;
-      noteLeader(seen.get(), notices);
-    } else {
-      viewsWithoutLeader++;
-      noteLoss(view, notices);
-    }
-    return notices;
+    viewsWithoutLeader = view.leader().isPresent() ? 0 : viewsWithoutLeader + 1;
+    return view.leader().map(this::noteLeader).orElseGet(() -> noteLoss(view));
   }
 
   /// The text about the leader in the prompt.
@@ -38,24 +28,23 @@ final class Notices {
         : "leader " + leader + " term " + term;
   }
 
-  private void noteLeader(Observation.Leader now, List<String> notices) {
+  private List<String> noteLeader(Observation.Leader now) {
     boolean same = now.id().equals(leader) && now.term() == term;
-    if (quorumLost) {
-      notices.add("a majority is connected again: node " + now.id() + " leads term " + now.term());
-    } else if (!same && !leader.isEmpty()) {
-      notices.add("new leader: node " + now.id() + " leads term " + now.term());
-    }
+    boolean isNews = quorumLost || (!same && !leader.isEmpty());
+    String news = quorumLost ? "a majority is connected again" : "new leader";
     leader = now.id();
     term = now.term();
     quorumLost = false;
+    return isNews ? List.of(news + ": node " + leader + " leads term " + term) : List.of();
   }
 
-  private void noteLoss(Observation view, List<String> notices) {
-    if (viewsWithoutLeader >= VIEWS_UNTIL_LOST && !quorumLost && !view.majorityIsConnected()) {
-      quorumLost = true;
-      notices.add(
-          "quorum lost: no majority of the %d nodes is running and connected"
-              .formatted(view.voters().size()));
+  private List<String> noteLoss(Observation view) {
+    if (viewsWithoutLeader < VIEWS_UNTIL_LOST || quorumLost || view.majorityIsConnected()) {
+      return List.of();
     }
+    quorumLost = true;
+    return List.of(
+        "quorum lost: no majority of the %d nodes is running and connected"
+            .formatted(view.voters().size()));
   }
 }
