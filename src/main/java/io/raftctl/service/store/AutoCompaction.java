@@ -2,7 +2,6 @@ package io.raftctl.service.store;
 
 import io.raftctl.service.Background;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Compacts the history while this node leads, as a [CompactionSchedule] says.
@@ -33,8 +32,7 @@ record AutoCompaction(NodeStore store, CompactionSchedule schedule, Background b
     long due = schedule.due(store.keysOrNone().revision(), store.status().leads(), now());
     if (due != CompactionSchedule.NOTHING) {
       // The store refuses a revision that a client has already compacted. That counts as done, too.
-      byte[] command = RequestFormat.encode(new Request.Compact(due));
-      store.submit(command, TIMEOUT, _ -> compacted(due), _ -> {});
+      store.submit(new Request.Compact(due), TIMEOUT, _ -> compacted(due), _ -> {});
     }
     background.brieflyAfter(schedule.interval(), this::compactIfDue);
   }

@@ -4,6 +4,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,12 @@ public interface NodeStore {
 
   NodeStatus status();
 
-  /// Proposes a command.
+  /// Proposes a write.
   ///
   /// @param done called with the reply once it is applied, on a thread of the node
   /// @param failed called instead if it is not applied, or if the outcome is unknown
   void submit(
-      byte[] command,
+      Request request,
       Duration timeout,
       Consumer<? super Reply> done,
       Consumer<? super Answer> failed);

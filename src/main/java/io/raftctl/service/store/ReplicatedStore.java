@@ -9,6 +9,8 @@ import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.SessionCommand;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;
+import io.raftctl.store.request.Request;
+import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ public record ReplicatedStore(Node node, KeyValueStore local, CommandService com
 
   @Override
   public void submit(
-      byte[] command,
+      Request request,
       Duration timeout,
       Consumer<? super Reply> done,
       Consumer<? super Answer> failed) {
@@ -47,6 +49,7 @@ public record ReplicatedStore(Node node, KeyValueStore local, CommandService com
       failed.accept(withoutRevisions());
       return;
     }
+    byte[] command = RequestFormat.encode(request);
     node.request(
         new NodeRequest.Submit(new SessionCommand.Plain(commands.newId(), command)),
         timeout,

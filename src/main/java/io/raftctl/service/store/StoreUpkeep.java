@@ -5,7 +5,6 @@ import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.service.Background;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -84,7 +83,7 @@ public final class StoreUpkeep {
   private void write(Request request, Runnable done) {
     if (isWriting.compareAndSet(false, true)) {
       store.submit(
-          RequestFormat.encode(request),
+          request,
           TIMEOUT,
           reply -> {
             isWriting.set(false);

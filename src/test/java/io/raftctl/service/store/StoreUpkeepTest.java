@@ -156,11 +156,11 @@ class StoreUpkeepTest implements NodeStore {
 
   @Override
   public void submit(
-      byte[] command,
+      Request request,
       Duration timeout,
       Consumer<? super Reply> done,
       Consumer<? super Answer> failed) {
-    done.accept(store.apply(0, command));
+    done.accept(store.apply(0, RequestFormat.encode(request)));
   }
 
   @Override

@@ -5,7 +5,6 @@ import io.raftctl.service.Background;
 import io.raftctl.service.store.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 
 /// Revokes leases whose time is over, and records the times of others, while this node leads.
@@ -51,6 +50,6 @@ record LeaseExpiry(NodeStore store, LeaseTimes times, Background background) {
   }
 
   private void propose(Request request, Runnable settled) {
-    store.submit(RequestFormat.encode(request), NO_TIMEOUT, _ -> settled.run(), _ -> settled.run());
+    store.submit(request, NO_TIMEOUT, _ -> settled.run(), _ -> settled.run());
   }
 }

@@ -15,7 +15,6 @@ import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.Lease;
 import io.raftctl.store.request.Request;
-import io.raftctl.store.request.RequestFormat;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -95,7 +94,7 @@ public record LeaseService(
       case MUST_BE_RECORDED -> {
         Request.RemainingTime whole = new Request.RemainingTime(lease.id(), lease.ttlSeconds());
         store.submit(
-            RequestFormat.encode(new Request.LeaseTimes(List.of(whole))),
+            new Request.LeaseTimes(List.of(whole)),
             timeout,
             _ -> {
               times.settled(now.term(), lease.id());

@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Tells watches which revisions change their keys. The watches read the events themselves from the
 /// history of the store, so nothing is stored for a slow one.
@@ -62,24 +61,15 @@ public final class ChangeNotifier {
     void changed(long revision);
   }
 
-  /// Runs a task on a thread for long work.
-  @FunctionalInterface
-  public interface Repeater {
-    /// Returns a request to run the task soon. Several requests may lead to a single run.
-    ///
-    /// @param pause the least time from the end of a run to the next run
-    Runnable requestFor(Runnable task, Supplier<Duration> pause);
-  }
-
-  public ChangeNotifier(NodeStore store, Background background, Repeater repeater) {
+  public ChangeNotifier(NodeStore store, Background background) {
     this.store = store;
     this.histories = new CompactedHistories(store, background);
-    Runnable reports = repeater.requestFor(this::reportAll, this::pause);
+    RepeatedTask reports = new RepeatedTask(background, this::reportAll, this::pause);
     store.onChange(
         () -> {
           histories.changed(isWatched);
           if (isWatched) {
-            reports.run();
+            reports.request();
           }
         });
   }

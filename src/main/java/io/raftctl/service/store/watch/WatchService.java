@@ -20,10 +20,10 @@ public final class WatchService {
   /// The least for a stream, however many there are.
   private static final long REPLY_BYTES_MIN = 4 << 10;
 
-  private final ReplicatedStore store;
+  final ReplicatedStore store;
+  final Background background;
+  final ChangeNotifier notifier;
   private final Supplier<WatchStarts> starts;
-  private final Background background;
-  private final ChangeNotifier notifier;
   private final Set<WatchStream> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
   public WatchService(ReplicatedStore store, Supplier<WatchStarts> starts, Background background) {
@@ -32,9 +32,7 @@ public final class WatchService {
 
     this.starts = starts;
     this.background = background;
-    this.notifier =
-        new ChangeNotifier(
-            store, background, (task, pause) -> new RepeatedTask(background, task, pause)::request);
+    this.notifier = new ChangeNotifier(store, background);
   }
 
   /// The number of watches at this node.
@@ -45,18 +43,14 @@ public final class WatchService {
   /// Opens a stream for any number of watches.
   public RequestStream<WatchRequest> open(Caller caller, ReplyStream<WatchReply> client) {
     caller.entrance().requireVoter(store.status());
-    WatchStream stream =
-        new WatchStream(
-            store,
-            starts.get(),
-            notifier,
-            background,
-            caller,
-            client,
-            () -> replyBytesMax(caller),
-            streams::remove);
+    WatchStream stream = new WatchStream(this, starts.get(), caller, client);
     streams.add(stream);
     return stream;
+  }
+
+  /// A stream calls this once, after its last reply.
+  void ended(WatchStream stream) {
+    streams.remove(stream);
   }
 
   /// The revision after which a watch without a stream begins ([WatchStarts#revision]).
@@ -73,7 +67,9 @@ public final class WatchService {
 
   /// As in etcd, a client that is late gets much of the history in one reply. But all streams
   /// together may occupy only a part of the heap, even if no client reads its reply.
-  private long replyBytesMax(Caller caller) {
+  ///
+  /// @return once a reply has this size, it gets no events of further revisions
+  long replyBytesMax(Caller caller) {
     return Math.clamp(
         caller.memory().account().limit(Share.WATCHES) / Math.max(1, streams.size()),
         REPLY_BYTES_MIN,

@@ -3,7 +3,6 @@ package io.raftctl.service.store.watch;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
-import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.ReplyStream;
@@ -27,8 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The watches of one stream.
@@ -69,8 +66,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private final WatchStarts starts;
   private final ChangeNotifier notifier;
   private final ReplyStream<WatchReply> client;
-  private final LongSupplier replyBytesMax;
-  private final Consumer<WatchStream> onEnd;
+  private final WatchService service;
   private final Caller caller;
   private final RepeatedTask turns;
 
@@ -128,26 +124,16 @@ final class WatchStream implements RequestStream<WatchRequest> {
   private boolean wasLoginRefused;
   private boolean ended;
 
-  /// @param replyBytesMax once a reply has this size, it gets no events of further revisions
-  /// @param onEnd called once, after the last reply
   WatchStream(
-      ReplicatedStore store,
-      WatchStarts starts,
-      ChangeNotifier notifier,
-      Background background,
-      Caller caller,
-      ReplyStream<WatchReply> client,
-      LongSupplier replyBytesMax,
-      Consumer<WatchStream> onEnd) {
-    this.replyBytesMax = replyBytesMax;
-    this.onEnd = onEnd;
-    this.store = store;
+      WatchService service, WatchStarts starts, Caller caller, ReplyStream<WatchReply> client) {
+    this.service = service;
+    this.store = service.store;
     this.starts = starts;
-    this.notifier = notifier;
+    this.notifier = service.notifier;
     this.client = client;
     this.caller = caller;
     this.access = new WatchAccess(caller);
-    this.turns = new RepeatedTask(background, this::turn, () -> pause);
+    this.turns = new RepeatedTask(service.background, this::turn, () -> pause);
     this.onReported = turns::request;
   }
 
@@ -263,7 +249,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
   /// Sends a burst of replies each time that the client is ready. Waiting for the client after each
   /// few replies would cost a switch between threads.
   private void sendDueEvents() {
-    long bytesMax = replyBytesMax.getAsLong();
+    long bytesMax = service.replyBytesMax(caller);
     long burstBytes = 0;
     int replies = 0;
     while (!due.isEmpty() && (burstBytes > 0 || client.isReady())) {
@@ -287,7 +273,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
     usedIds.values().forEach(Hold::close);
     notifier.remove(onProgress);
     notifier.remove(onReported);
-    onEnd.accept(this);
+    service.ended(this);
   }
 
   /// Asks for the next request if [#onRequest] has not done so because too many were waiting.

@@ -29,23 +29,7 @@ class KeyWatchTest {
 
   private final Keys keys = new Keys();
 
-  /// The pause that the notifier has asked for after its last run.
-  private Duration pause = Duration.ZERO;
-
-  /// Whether the notifier is in a pause, so that only `reportAll` reports changes.
-  private boolean pauses;
-
-  private final ChangeNotifier notifier =
-      new ChangeNotifier(
-          keys,
-          keys,
-          (task, wanted) ->
-              () -> {
-                if (!pauses) {
-                  task.run();
-                  pause = wanted.get();
-                }
-              });
+  private final ChangeNotifier notifier = new ChangeNotifier(keys, keys);
   private final List<KeyWatch> due = new ArrayList<>();
 
   private KeyWatch watch(long from) {
@@ -91,13 +75,13 @@ class KeyWatchTest {
   void notifierPausesLongerWhileNoWatchWantsTheEvents() throws StoreException {
     watch(KeyRange.key(Bytes.of("idle")), 2);
     keys.write(999);
-    assertThat(pause).isEqualTo(Duration.ofMillis(1));
+    assertThat(keys.pause).isEqualTo(Duration.ofMillis(1));
     keys.write(1);
-    assertThat(pause).isEqualTo(Duration.ofMillis(20));
+    assertThat(keys.pause).isEqualTo(Duration.ofMillis(20));
 
     watch(keys.now.revision() + 1);
     keys.write(1);
-    assertThat(pause).isEqualTo(Duration.ofMillis(1));
+    assertThat(keys.pause).isEqualTo(Duration.ofMillis(1));
   }
 
   @Test
@@ -134,7 +118,7 @@ class KeyWatchTest {
     KeyWatch watch = watch(2);
     assertThat(read(idle)).isEmpty();
     assertThat(read(watch)).isEmpty();
-    pauses = true;
+    keys.pauses = true;
     for (int round = 0; round < 2; round++) {
       keys.write(2);
       keys.replace(keys.now.put(Bytes.of("other"), KEY));
@@ -169,7 +153,7 @@ class KeyWatchTest {
   void largeWritesOfOtherKeysEndNoWatch() throws StoreException {
     KeyWatch watch = watch(2);
     assertThat(read(watch)).isEmpty();
-    pauses = true;
+    keys.pauses = true;
     for (int i = 0; i < 5; i++) {
       keys.replace(keys.now.put(Bytes.of("other"), Bytes.wrap(new byte[1 << 20])));
     }
@@ -273,6 +257,12 @@ class KeyWatchTest {
     private KeySpace now = KeySpace.EMPTY.withRevisions();
     private Runnable listener = () -> {};
 
+    /// The pause that the notifier has asked for after its last run.
+    private Duration pause = Duration.ZERO;
+
+    /// Whether the notifier is in a pause, so that only `reportAll` reports changes.
+    private boolean pauses;
+
     void write(int times) {
       for (int i = 0; i < times; i++) {
         replace(now.put(KEY, KEY));
@@ -291,6 +281,19 @@ class KeyWatchTest {
     @Override
     public void after(Duration delay, Runnable action) {
       delayed.add(action);
+    }
+
+    @Override
+    public void soon(Runnable action) {
+      if (!pauses) {
+        action.run();
+      }
+    }
+
+    @Override
+    public void brieflyAfter(Duration delay, Runnable action) {
+      pause = delay;
+      action.run();
     }
 
     void replace(KeySpace next) {
@@ -315,7 +318,7 @@ class KeyWatchTest {
 
     @Override
     public void submit(
-        byte[] command,
+        Request request,
         Duration timeout,
         Consumer<? super Reply> done,
         Consumer<? super Answer> failed) {
