@@ -2,7 +2,6 @@ package io.raftctl.statemachine.exec;
 
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The condition of a program, for the operator. Any thread may call it.
 public final class Health {
@@ -10,9 +9,6 @@ public final class Health {
   private static final long SILENCE_NANOS_MAX = 2_000_000_000L;
 
   private static final long SECOND = 1_000_000_000L;
-
-  /// @param process supplies the id of the process, which ends the text; null if the text has none
-  private record Condition(String text, @Nullable LongSupplier process) {}
 
   private boolean asking;
   private long askedNanos;
@@ -112,27 +108,23 @@ public final class Health {
 
   /// One line with the program's activity and problems.
   public String text() {
-    String problem;
-    Condition now;
+    String text;
+    LongSupplier id;
     synchronized (this) {
-      problem = difference.isEmpty() ? "" : "replies differ: " + difference + "; ";
-      now = condition();
+      text = difference.isEmpty() ? "" : "replies differ: " + difference + "; ";
+      if (silent()) {
+        text += silence() + " by";
+      } else if (down) {
+        String restarting = "restarting; failures: " + ends + ", last: " + lastEnd;
+        return text + (lastEnd.isEmpty() ? "starting" : restarting);
+      } else if (reached < highest) {
+        return text + "replaying, at entry " + reached + " of " + highest;
+      } else {
+        text += "runs as";
+      }
+      id = process;
     }
     // Without the lock, because this can take long, and the node's loop calls `fails` in each turn.
-    LongSupplier id = now.process;
-    return problem + now.text + (id == null ? "" : " process " + id.getAsLong());
-  }
-
-  private Condition condition() {
-    if (silent()) {
-      return new Condition(silence() + " by", process);
-    }
-    if (down) {
-      String restarting = "restarting; failures: " + ends + ", last: " + lastEnd;
-      return new Condition(lastEnd.isEmpty() ? "starting" : restarting, null);
-    }
-    return reached < highest
-        ? new Condition("replaying, at entry " + reached + " of " + highest, null)
-        : new Condition("runs as", process);
+    return text + " process " + id.getAsLong();
   }
 }
