@@ -72,7 +72,7 @@ public record GrpcEntrance(
                 var _ = access.admitWithoutUser(client, Entrance.RAFTCTL);
               }
             } catch (RequestException refusal) {
-              new Replies<>(call, Entrance.RAFTCTL, headers, null).end(refusal);
+              close(call, GrpcProblems.encode(refusal, Entrance.RAFTCTL));
               return new ServerCall.Listener<>() {};
             }
             return next.startCall(call, headers);
@@ -157,19 +157,21 @@ public record GrpcEntrance(
     };
   }
 
+  private static void close(ServerCall<?, ?> call, StatusRuntimeException error) {
+    Metadata trailers = Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new);
+    call.close(error.getStatus(), trailers);
+  }
+
   private static final class Replies<A> implements ReplyStream<A> {
     private final ServerCall<?, A> call;
     private final Entrance entrance;
     private final Metadata headers;
-    private final RequestReports.@Nullable Running report;
+    private final RequestReports.Running report;
     private boolean hasHeaders;
     private volatile boolean hasEnded;
 
     Replies(
-        ServerCall<?, A> call,
-        Entrance entrance,
-        Metadata headers,
-        RequestReports.@Nullable Running report) {
+        ServerCall<?, A> call, Entrance entrance, Metadata headers, RequestReports.Running report) {
       this.report = report;
       this.call = call;
       this.headers = headers;
@@ -211,15 +213,12 @@ public record GrpcEntrance(
         StatusRuntimeException error =
             GrpcProblems.encode(failure, entrance, CallHeaders.isRecentEtcd(headers));
         report(error.getStatus().getCode(), failure);
-        call.close(
-            error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+        close(call, error);
       }
     }
 
     private void report(Status.Code code, @Nullable Throwable failure) {
-      if (report != null) {
-        report.end(GrpcProblems.label(code), failure);
-      }
+      report.end(GrpcProblems.label(code), failure);
     }
 
     synchronized void abandon() {
