@@ -124,6 +124,14 @@ class TorturePageBrowserTest {
       click(browser, "#marks button:last-child");
       browser.awaitText("#clock", "21.000 s");
       browser.awaitText("#answers", "answers a second");
+      browser.run(
+          """
+          const finger = {pointerType: 'touch', clientX: 0};
+          finger.currentTarget = {setPointerCapture() {}};
+          byId('answers').onpointerdown(finger);
+          byId('answers').onpointerup(finger);
+          """);
+      assertThat(browser.run("return player.time < 21e6")).as("a tap on the chart").isEqualTo(true);
 
       assertThat(browser.run("return run.faults.map(({at, end, text}) => [at, end, text].join())"))
           .isEqualTo(

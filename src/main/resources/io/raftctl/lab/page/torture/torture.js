@@ -93,7 +93,7 @@ function drawAnswers() {
   chart.replaceChildren(svg);
 }
 below.push(drawAnswers);
-for (const event of ['onpointerdown', 'onpointermove']) byId('answers')[event] = byId('line')[event];
+for (const event of ['onpointerdown', 'onpointermove', 'onpointerup']) byId('answers')[event] = byId('line')[event];
 
 /** Goes to a moment of the run, and shows the nodes. */
 function show(time) {
