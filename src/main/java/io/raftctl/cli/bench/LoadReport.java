@@ -90,7 +90,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
           "%.2f".formatted(samples.millis(90)),
           "%.2f".formatted(samples.millis(99)),
           "%.2f".formatted(samples.millis(99.9)),
-          "%.2f".formatted(samples.millisMax()));
+          "%.2f".formatted(samples.millis(100)));
     }
   }
 
@@ -135,7 +135,7 @@ record LoadReport(Report report, @Nullable ClusterLauncher own) {
         .and("p90Millis", samples.millis(90))
         .and("p99Millis", samples.millis(99))
         .and("p999Millis", samples.millis(99.9))
-        .and("maxMillis", samples.millisMax());
+        .and("maxMillis", samples.millis(100));
   }
 
   private static double perRequest(LoadResult result, Duration cpu) {

@@ -61,18 +61,15 @@ public record ClusterTimes(ClusterLauncher clusters) {
       FirstWrite.awaitAccepted(cluster.endpoints());
       String leader = cluster.awaitSettled().id();
       Thread.sleep(settle);
-      Map<String, Duration> before = cluster.cpu();
+      Map<String, Duration> before = cluster.cpuSince(Map.of());
       long start = System.nanoTime();
       Thread.sleep(time);
-      Map<String, Duration> after = cluster.cpu();
+      Map<String, Duration> used = cluster.cpuSince(before);
       double nanos = System.nanoTime() - start;
 
       List<NodeCost> nodes = new ArrayList<>();
-      after.forEach(
-          (id, used) -> {
-            Duration idle = used.minus(before.getOrDefault(id, Duration.ZERO));
-            nodes.add(new NodeCost(id, id.equals(leader), 100 * idle.toNanos() / nanos));
-          });
+      used.forEach(
+          (id, cpu) -> nodes.add(new NodeCost(id, id.equals(leader), 100 * cpu.toNanos() / nanos)));
       return nodes;
     }
   }

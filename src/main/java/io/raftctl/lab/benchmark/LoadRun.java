@@ -12,6 +12,7 @@ import io.raftctl.proto.etcd.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Runs a load on a cluster and measures the results.
@@ -140,16 +141,6 @@ public final class LoadRun {
     }
   }
 
-  private Duration nodesCpu() {
-    return own == null
-        ? Duration.ZERO
-        : own.cpu().values().stream().reduce(Duration.ZERO, Duration::plus);
-  }
-
-  private Duration leaderCpu() {
-    return own == null ? Duration.ZERO : own.cpu().getOrDefault(leader, Duration.ZERO);
-  }
-
   private LoadResult measure(List<Connection> connections) throws InterruptedException {
     List<ClosedLoop> loops = new ArrayList<>();
     int count = connections.size();
@@ -162,15 +153,15 @@ public final class LoadRun {
     progress.awaitFilled();
     Thread.sleep(load.warmUp());
     Duration clientCpu = CpuTime.ofThisProcess();
-    Duration cpu = nodesCpu();
-    Duration leaderCpu = leaderCpu();
+    Map<String, Duration> before = own == null ? Map.of() : own.cpuSince(Map.of());
     long start = System.nanoTime();
     progress.measure();
     Thread.sleep(load.time());
     progress.end();
     Duration measured = Duration.ofNanos(System.nanoTime() - start);
-    leaderCpu = leaderCpu().minus(leaderCpu);
-    cpu = nodesCpu().minus(cpu);
+    Map<String, Duration> used = own == null ? Map.of() : own.cpuSince(before);
+    Duration leaderCpu = used.getOrDefault(leader, Duration.ZERO);
+    Duration cpu = used.values().stream().reduce(Duration.ZERO, Duration::plus);
     clientCpu = CpuTime.ofThisProcess().minus(clientCpu);
 
     List<Long> resident = own == null ? List.of() : own.residentBytes();

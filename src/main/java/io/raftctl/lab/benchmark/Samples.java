@@ -69,10 +69,6 @@ public final class Samples {
     return micros.getValueAtPercentile(percentile) / 1e3;
   }
 
-  public double millisMax() {
-    return micros.getMaxValue() / 1e3;
-  }
-
   /// The number of recorded latencies.
   public long latencies() {
     return micros.getTotalCount();

@@ -22,13 +22,14 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
     return cluster.endpoints("bench");
   }
 
-  /// The processor time of each node since its start, by node id.
-  public Map<String, Duration> cpu() {
+  /// The processor time of each node by node id, less that of an earlier result.
+  Map<String, Duration> cpuSince(Map<String, Duration> earlier) {
     Map<String, Duration> cpu = new TreeMap<>();
     for (NodeDescription node : cluster.description().nodes()) {
       ProcessIdentity process = node.process();
       if (process != null) {
-        cpu.put(node.id(), CpuTime.of(process.pid()));
+        Duration before = earlier.getOrDefault(node.id(), Duration.ZERO);
+        cpu.put(node.id(), CpuTime.of(process.pid()).minus(before));
       }
     }
     return cpu;

@@ -38,7 +38,7 @@ class TimingsTest {
     assertThat(fast.done()).isEqualTo(1000);
     assertThat(fast.millis(50)).isCloseTo(500, within(1.0));
     assertThat(fast.millis(99)).isCloseTo(990, within(1.0));
-    assertThat(fast.millisMax()).isCloseTo(1000, within(1.0));
+    assertThat(fast.millis(100)).isCloseTo(1000, within(1.0));
     assertThat(fast.perSecond(Duration.ofSeconds(4))).isEqualTo(250);
   }
 
@@ -49,7 +49,7 @@ class TimingsTest {
     samples.addDone(TimeUnit.SECONDS.toNanos(9), false);
     assertThat(samples.done()).isEqualTo(1);
     assertThat(samples.latencies()).isEqualTo(2);
-    assertThat(samples.millisMax()).isCloseTo(9000, within(10.0));
+    assertThat(samples.millis(100)).isCloseTo(9000, within(10.0));
   }
 
   @Test
