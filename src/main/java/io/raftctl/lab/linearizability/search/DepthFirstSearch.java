@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <S> the states of the object
 final class DepthFirstSearch<S> {
-  /// The result of a search.
+  /// The reason why a search has ended.
   enum End {
     /// An order explains all answers.
     FOUND,
@@ -36,6 +36,13 @@ final class DepthFirstSearch<S> {
     OUT_OF_TIME,
     OUT_OF_MEMORY
   }
+
+  /// The result of a search. It does not keep the search's memory.
+  ///
+  /// @param furthestReturn the latest return that the search has reached: some order has all
+  ///   operations that returned before it, but not the operation that returns there
+  /// @param steps each one extends the order or backtracks
+  record Ended(End end, int furthestReturn, long steps) {}
 
   private static final int ATTEMPTS_MAX = 5;
   private static final int STEPS_BETWEEN_CHECKS = 1 << 10;
@@ -73,7 +80,11 @@ final class DepthFirstSearch<S> {
   }
 
   /// Searches to the end, or for at most `stepsMax` steps. Call it once.
-  End run(long stepsMax) {
+  Ended run(long stepsMax) {
+    return new Ended(search(stepsMax), furthestReturn, steps);
+  }
+
+  private End search(long stepsMax) {
     enter();
     for (; !order.isComplete(); steps++) {
       if (steps == stepsMax || (steps % STEPS_BETWEEN_CHECKS == 0 && expired.getAsBoolean())) {
@@ -87,17 +98,6 @@ final class DepthFirstSearch<S> {
       }
     }
     return End.FOUND;
-  }
-
-  /// The number of steps so far. A step extends the order or backtracks.
-  long steps() {
-    return steps;
-  }
-
-  /// The latest return that the search has reached: some order has all operations that returned
-  /// before it, but not the operation that returns there.
-  int furthestReturn() {
-    return furthestReturn;
   }
 
   /// Orders up to a return that end in different states. Call it instead of [#run].

@@ -76,14 +76,11 @@ final class OperationTimeline {
     return returns[operations.lastIndexOf(operation)];
   }
 
-  /// The operation with this return.
-  int returning(int event) {
-    for (int i = 0; i < answered; i++) {
-      if (returns[i] == event) {
-        return i;
-      }
-    }
-    throw new IllegalArgumentException("nothing returns at event " + event);
+  /// The operation that returns last.
+  int lastReturning() {
+    return IntStream.range(0, answered)
+        .reduce((a, b) -> returns[a] > returns[b] ? a : b)
+        .orElseThrow();
   }
 
   /// All returns from this one on, in their order.
@@ -93,10 +90,6 @@ final class OperationTimeline {
         .filter(it -> it >= first)
         .sorted()
         .toArray();
-  }
-
-  int lastReturn() {
-    return IntStream.range(0, answered).map(i -> returns[i]).max().orElseThrow();
   }
 
   /// The prefix that ends with a return: all operations that were called before it. Those that

@@ -73,9 +73,6 @@ final class Order<S> {
   /// The first answered operation that is not in the order.
   private int firstMissing;
 
-  /// The number of answered operations that are not in the order.
-  private int missing;
-
   private long[] words = new long[16];
 
   Order(Model<S> model, OperationTimeline timeline) {
@@ -83,13 +80,13 @@ final class Order<S> {
     this.timeline = timeline;
     this.unseen = new OverwrittenWrites(model, timeline);
     this.taken = new long[(timeline.size() + 63) / 64];
-    this.missing = timeline.answered();
+
     parts.add(new Part(NONE, model.initial(), null, false, NONE, OverwrittenWrites.Stage.BEGIN));
   }
 
   /// Whether all answered operations are in the order.
   boolean isComplete() {
-    return missing == 0;
+    return firstMissing == timeline.answered();
   }
 
   S state() {
@@ -290,14 +287,8 @@ final class Order<S> {
       last = Math.max(last, i);
     }
     int[] left = unseen.after(number, before.stage.unseen(), moved, this);
-    parts.add(
-        new Part(
-            number,
-            after,
-            otherwise,
-            forced,
-            last,
-            new OverwrittenWrites.Stage(left, moved, bound)));
+    var stage = new OverwrittenWrites.Stage(left, moved, bound);
+    parts.add(new Part(number, after, otherwise, forced, last, stage));
   }
 
   private void release(Part part) {
@@ -313,7 +304,7 @@ final class Order<S> {
   private void move(int number) {
     taken[number / 64] ^= 1L << number;
     if (number < timeline.answered()) {
-      missing += holds(number) ? -1 : 1;
+
       firstMissing = missingFrom(Math.min(firstMissing, number));
     }
   }

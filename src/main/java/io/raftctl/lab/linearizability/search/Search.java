@@ -10,6 +10,7 @@ import io.raftctl.lab.linearizability.Verdict.Linearizable;
 import io.raftctl.lab.linearizability.Verdict.Resource;
 import io.raftctl.lab.linearizability.Verdict.Unknown;
 import io.raftctl.lab.linearizability.search.DepthFirstSearch.End;
+import io.raftctl.lab.linearizability.search.DepthFirstSearch.Ended;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -59,21 +60,16 @@ public record Search<S>(
       return illegal(key, whole.upTo(whole.endOf(impossible)));
     }
     Ended search = ended(whole, true, stepsMax);
-    return switch (search.end) {
+    return switch (search.end()) {
       case FOUND -> new Linearizable();
-      case NONE -> illegal(key, whole, search.furthestReturn, search.steps);
+      case NONE -> illegal(key, whole, search.furthestReturn(), search.steps());
       case OUT_OF_TIME -> new Unknown(key, Resource.TIME);
       case OUT_OF_MEMORY -> new Unknown(key, Resource.MEMORY);
     };
   }
 
-  /// The result of a search. It does not keep the search's memory.
-  private record Ended(End end, int furthestReturn, long steps) {}
-
   private Ended ended(OperationTimeline timeline, boolean lookahead, long stepsMax) {
-    DepthFirstSearch<S> search =
-        new DepthFirstSearch<>(model, timeline, lookahead, wordsMax, expired);
-    return new Ended(search.run(stepsMax), search.furthestReturn(), search.steps());
+    return new DepthFirstSearch<>(model, timeline, lookahead, wordsMax, expired).run(stepsMax);
   }
 
   /// Handles a prefix whose last answer is impossible. An earlier answer may be illegal too.
@@ -82,11 +78,11 @@ public record Search<S>(
     if (ends.length > 1) {
       OperationTimeline shorter = prefix.upTo(ends[ends.length - 2]);
       Ended search = ended(shorter, true, EARLIER_STEPS_MAX);
-      if (search.end == End.NONE) {
-        return illegal(key, shorter, search.furthestReturn, search.steps);
+      if (search.end() == End.NONE) {
+        return illegal(key, shorter, search.furthestReturn(), search.steps());
       }
     }
-    return illegal(key, prefix, prefix.lastReturn(), EARLIER_STEPS_MAX);
+    return illegal(key, prefix, ends[ends.length - 1], EARLIER_STEPS_MAX);
   }
 
   private Illegal illegal(String key, OperationTimeline whole, int furthest, long steps) {
@@ -108,7 +104,7 @@ public record Search<S>(
     while (first < last) {
       int next = first + Math.min(stride, (last - first) / 2);
       long stepsMax = Math.max(PREFIX_STEPS_MIN, PREFIX_EFFORT * steps);
-      End end = ended(whole.upTo(ends[next]), true, stepsMax).end;
+      End end = ended(whole.upTo(ends[next]), true, stepsMax).end();
       if (end == End.FOUND) {
         first = next + 1;
         stride = Math.min(2 * stride + 1, ends.length);
@@ -126,7 +122,7 @@ public record Search<S>(
   /// up to it.
   private List<Attempt> attempts(OperationTimeline prefix, long steps) {
     long stepsMax = Math.max(PREFIX_STEPS_MIN, steps);
-    int furthest = ended(prefix, false, stepsMax).furthestReturn;
+    int furthest = ended(prefix, false, stepsMax).furthestReturn();
     return new DepthFirstSearch<>(model, prefix, false, wordsMax, expired)
         .attemptsAt(furthest, stepsMax);
   }
@@ -140,7 +136,7 @@ public record Search<S>(
     return new Illegal(
         key,
         prefix.operations(byCall),
-        places[prefix.returning(prefix.lastReturn())],
+        places[prefix.lastReturning()],
         attempts.stream()
             .map(it -> new Attempt(it.order().stream().map(i -> places[i]).toList(), it.state()))
             .toList());
