@@ -5,7 +5,6 @@ import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.fault.LinkCut;
 import io.raftctl.lab.simulation.node.MachineFailure;
 import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
 import io.raftctl.lab.simulation.world.SimulatedNetwork;
@@ -13,6 +12,7 @@ import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /// Carries out the actions of a script or of a [FaultSchedule].
 final class FaultInjector {
@@ -22,7 +22,7 @@ final class FaultInjector {
   private final SimulatedClients workload;
 
   /// The current partitions, as recorded in the history.
-  private final List<ClientHistory.RecordedFault> cuts = new ArrayList<>();
+  private final List<LongConsumer> cutEnds = new ArrayList<>();
 
   FaultInjector(World world, SimulatedClients workload) {
     this.world = world;
@@ -38,7 +38,7 @@ final class FaultInjector {
       case Action.Start(NodeId id) -> canStart(world.node(id));
       case Action.Pause(NodeId id, _) -> world.node(id).running();
       case Action.Suspend(NodeId id, _) -> world.node(id).running();
-      case Action.Heal _ -> !cuts.isEmpty();
+      case Action.Heal _ -> !cutEnds.isEmpty();
       case Action.HandOver(NodeId asked, _) -> world.node(asked).running();
       case Action.Change(NodeId asked, _, _) -> world.node(asked).leads();
       case Action.Join(NodeId id) -> membership.joins(world.node(id));
@@ -81,7 +81,7 @@ final class FaultInjector {
 
   private void cut(LinkCut linkCut) {
     world.note("cut " + linkCut);
-    cuts.add(world.history().beginFault("cut " + linkCut, world.nowMicros()));
+    cutEnds.add(world.history().beginFault("cut " + linkCut, world.nowMicros()));
     linkCut.links().forEach(link -> network.cut(link.from(), link.to()));
     reportLinks();
   }
@@ -95,7 +95,7 @@ final class FaultInjector {
   private void heal() {
     network.healAll();
     reportLinks();
-    cuts.forEach(each -> each.ends(world.nowMicros()));
-    cuts.clear();
+    cutEnds.forEach(each -> each.accept(world.nowMicros()));
+    cutEnds.clear();
   }
 }

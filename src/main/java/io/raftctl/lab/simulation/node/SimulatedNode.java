@@ -9,7 +9,6 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.disk.SimulatedDisk;
 import io.raftctl.lab.simulation.invariants.RecoveredCluster;
 import io.raftctl.lab.simulation.invariants.Violation;
-import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeLoop;
@@ -38,6 +37,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator.SplittableGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ public final class SimulatedNode {
   private @Nullable NodeRun run;
 
   /// The downtime since the last crash, as recorded in the history; null while the node runs.
-  private ClientHistory.@Nullable RecordedFault down;
+  private @Nullable LongConsumer endDowntime;
 
   private long pausedUntilMicros;
 
@@ -283,9 +283,9 @@ public final class SimulatedNode {
     try {
       NodeRun started = new NodeRun(this, random.split());
       run = started;
-      if (down != null) {
-        down.ends(world.nowMicros());
-        down = null;
+      if (endDowntime != null) {
+        endDowntime.accept(world.nowMicros());
+        endDowntime = null;
       }
       world.events().starts(world.nowMicros(), id, started.loop, tickMicros);
       started.begin();
@@ -346,7 +346,7 @@ public final class SimulatedNode {
     world.ended(id);
     diskEffect.run();
     if (ended != null) {
-      down = world.history().beginFault("node " + id + " is down", world.nowMicros());
+      endDowntime = world.history().beginFault("node " + id + " is down", world.nowMicros());
       ended.close();
     }
   }

@@ -9,7 +9,7 @@ import io.raftctl.lab.linearizability.format.HistoryLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The requests of one world's clients and their answers, for a checker that knows nothing of this
@@ -100,33 +100,8 @@ public final class ClientHistory {
     }
   }
 
-  /// A fault, from its beginning to its end.
-  public static final class RecordedFault {
-    private final String what;
-    private final long micros;
-    private @Nullable Long endMicros;
-
-    private RecordedFault(String what, long micros) {
-      this.what = what;
-      this.micros = micros;
-    }
-
-    /// The fault has ended.
-    public void ends(long nowMicros) {
-      endMicros = nowMicros;
-    }
-
-    private FaultPeriod fault(long startMicros, long worldEndsMicros) {
-      Long end = endMicros;
-      return new FaultPeriod(
-          what,
-          1_000 * (startMicros + micros),
-          1_000 * (end == null ? worldEndsMicros : startMicros + end));
-    }
-  }
-
   private final List<Call> calls = new ArrayList<>();
-  private final List<RecordedFault> faults = new ArrayList<>();
+  private final List<FaultPeriod> faults = new ArrayList<>(); // In microseconds.
   private long lastNumber;
 
   /// Takes a new number for a request, even if this history does not record the request.
@@ -145,10 +120,12 @@ public final class ClientHistory {
   }
 
   /// Records the beginning of a fault.
-  public RecordedFault beginFault(String what, long nowMicros) {
-    RecordedFault fault = new RecordedFault(what, nowMicros);
-    faults.add(fault);
-    return fault;
+  ///
+  /// @return takes the time of its end
+  public LongConsumer beginFault(String what, long nowMicros) {
+    int place = faults.size();
+    faults.add(new FaultPeriod(what, nowMicros, Operation.OPEN));
+    return endMicros -> faults.set(place, new FaultPeriod(what, nowMicros, endMicros));
   }
 
   /// The history: one line for each operation, in the order of their calls, then one for each
@@ -158,9 +135,13 @@ public final class ClientHistory {
   /// @param startMicros the start of this world by the history's clock
   /// @param endMicros its end by the same clock
   public List<String> lines(String keyPrefix, long startMicros, long endMicros) {
-    return Stream.concat(
-            calls.stream().map(call -> HistoryLines.line(call.operation(keyPrefix, startMicros))),
-            faults.stream().map(each -> HistoryLines.line(each.fault(startMicros, endMicros))))
-        .toList();
+    List<String> lines = new ArrayList<>();
+    calls.forEach(call -> lines.add(HistoryLines.line(call.operation(keyPrefix, startMicros))));
+    for (FaultPeriod fault : faults) {
+      long begin = startMicros + fault.begin();
+      long end = fault.end() == Operation.OPEN ? endMicros : startMicros + fault.end();
+      lines.add(HistoryLines.line(new FaultPeriod(fault.what(), 1_000 * begin, 1_000 * end)));
+    }
+    return lines;
   }
 }

@@ -76,7 +76,7 @@ class ClientHistoryTest {
 
   @Test
   void faultHasAStartAndAnEnd() throws HistoryException {
-    history.beginFault("cut [1] | [2, 3]", 10).ends(20);
+    history.beginFault("cut [1] | [2, 3]", 10).accept(20);
     history.beginFault("node 3 is down", 15);
 
     String text = String.join("\n", history.lines("", 1_000, 1_050));
