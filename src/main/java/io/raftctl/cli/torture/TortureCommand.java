@@ -146,12 +146,13 @@ public final class TortureCommand extends Subcommand {
         RunRecording recording = page.getValue() == null ? null : new RunRecording(target)) {
       Recorder recorder =
           recording == null ? new Recorder(new ResponseTimeline()) : recording.recorder();
-      TortureReport to = new TortureReport(report, plan, words(), histories, recording);
+      var to = new TortureReport(report, plan, words(), histories, recording, new ArrayList<>());
       TortureResult result = new Torture(plan, target, recorder, to).run();
       long end = recorder.now();
       verdict = to.print(result);
       if (recording != null) {
-        verdict = write(recording.html(plan, to.rounds(), result, end), report, verdict);
+        String html = recording.html(plan, to.rounds(), result, end);
+        verdict = report.finish(verdict, () -> write(html, report));
       }
     } catch (ClusterException e) {
       ExitCode failure = report.actionFailed(e);
@@ -160,18 +161,13 @@ public final class TortureCommand extends Subcommand {
     return verdict;
   }
 
-  /// Writes the page of the run. A failed check decides the exit code, even if this fails, too.
-  private ExitCode write(String html, Report report, ExitCode verdict) {
+  private void write(String html, Report report) {
     String file = page.getValue();
     try {
       PageFile.write(report.console().directory().resolve(file), html);
-      return verdict;
     } catch (IOException e) {
-      ExitCode failure =
-          report.failed(
-              "cannot write " + file + ": " + FileErrors.reason(e),
-              "free space on the disk or choose another file, and repeat the run");
-      return verdict == ExitCode.DONE ? failure : verdict;
+      String hint = "free space on the disk or choose another file, and repeat the run";
+      throw FileErrors.failed("cannot write " + file, e, hint);
     }
   }
 

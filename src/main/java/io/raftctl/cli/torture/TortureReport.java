@@ -24,7 +24,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -32,33 +31,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Prints a line for each round, and totals for each fault at the end; or one JSON object at the
 /// end.
-final class TortureReport implements RoundListener {
-  private final Report report;
-  private final TorturePlan plan;
-  private final String target;
-  private final @Nullable HistoryFile histories;
-  private final @Nullable RunRecording recording;
-  private final List<Round> rounds = new ArrayList<>();
-
-  /// @param target the options that determine the faults, with a leading space
-  /// @param histories the file for the recorded operations, or null
-  /// @param recording records the events of the nodes; null for no recording
-  TortureReport(
-      Report report,
-      TorturePlan plan,
-      String target,
-      @Nullable HistoryFile histories,
-      @Nullable RunRecording recording) {
-    this.report = report;
-    this.plan = plan;
-    this.target = target;
-    this.histories = histories;
-    this.recording = recording;
-  }
-
-  List<Round> rounds() {
-    return rounds;
-  }
+///
+/// @param target the options that determine the faults, with a leading space
+/// @param histories the file for the recorded operations, or null
+/// @param recording records the events of the nodes; null for no recording
+/// @param rounds gets each round that has passed
+record TortureReport(
+    Report report,
+    TorturePlan plan,
+    String target,
+    @Nullable HistoryFile histories,
+    @Nullable RunRecording recording,
+    List<Round> rounds)
+    implements RoundListener {
 
   @Override
   public void history(History history) {

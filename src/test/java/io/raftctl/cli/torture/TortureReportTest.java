@@ -17,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -41,7 +42,8 @@ class TortureReportTest {
             Map.of(),
             Path.of("/"));
     try (HistoryFile full = new HistoryFile(Path.of("/dev/full"))) {
-      TortureReport to = new TortureReport(new Report(console, false), PLAN, "", full, null);
+      TortureReport to =
+          new TortureReport(new Report(console, false), PLAN, "", full, null, new ArrayList<>());
       to.history(HISTORY);
       Evidence evidence = new Evidence(Path.of("/"), "no data is left");
       assertThat(to.print(new TortureResult.Failed(1, "a write was lost", evidence)))

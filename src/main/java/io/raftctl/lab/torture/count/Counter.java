@@ -5,9 +5,9 @@ import io.raftctl.client.stream.StreamClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// A client that counts a key of its own up by one, with many commands in flight.
 ///
@@ -22,11 +22,10 @@ final class Counter implements AutoCloseable {
   private final String key;
   private final StreamClient client;
 
-  /// The outcomes of all commands in the order of their submission; null while a command is in
-  /// flight. Guarded by this.
-  private final List<@Nullable Outcome> outcomes = new ArrayList<>();
+  /// In the order of the commands. Only one thread at a time counts or finishes.
+  private final List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
 
-  private int underWay; // Guarded by this.
+  private final Semaphore room = new Semaphore(UNDER_WAY_MAX);
 
   Counter(String key, StreamClient client) {
     this.key = key;
@@ -41,38 +40,27 @@ final class Counter implements AutoCloseable {
   ///
   /// @param onAcknowledged receives the reply, if there is one. It must not block
   void count(Consumer<Outcome.Done> onAcknowledged) {
-    int place;
-    synchronized (this) {
-      if (underWay == UNDER_WAY_MAX) {
-        return;
-      }
-      underWay++;
-      place = outcomes.size();
-      outcomes.add(null);
+    if (!room.tryAcquire()) {
+      return;
     }
-    byte[] command = ("incr " + key).getBytes(StandardCharsets.UTF_8);
-
-    client.submit(command, outcome -> answered(place, outcome, onAcknowledged));
-  }
-
-  private void answered(int place, Outcome outcome, Consumer<Outcome.Done> onAcknowledged) {
-    synchronized (this) {
-      outcomes.set(place, outcome);
-      underWay--;
-      notifyAll();
-    }
-    if (outcome instanceof Outcome.Done done) {
-      onAcknowledged.accept(done);
-    }
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    outcomes.add(answer);
+    client.submit(
+        ("incr " + key).getBytes(StandardCharsets.UTF_8),
+        outcome -> {
+          answer.complete(outcome);
+          room.release();
+          if (outcome instanceof Outcome.Done done) {
+            onAcknowledged.accept(done);
+          }
+        });
   }
 
   /// Waits until no command is in flight, and returns all outcomes in the order of submission. The
   /// timeouts of the commands bound the wait.
-  synchronized List<Outcome> finish() throws InterruptedException {
-    while (underWay > 0) {
-      wait();
-    }
-    return outcomes.stream().map(Objects::requireNonNull).toList();
+  List<Outcome> finish() throws InterruptedException {
+    room.acquire(UNDER_WAY_MAX);
+    return outcomes.stream().map(CompletableFuture::join).toList();
   }
 
   @Override
