@@ -77,14 +77,10 @@ final class PemFile {
             "%1$s has a passphrase; remove it with: openssl pkey -in %1$s -out new.key"
                 .formatted(file));
       }
-      switch (block.type) {
-        case "PRIVATE KEY" -> {
-          return ofPkcs8(block.bytes(file), file);
-        }
-        case "EC PRIVATE KEY", "RSA PRIVATE KEY" -> {
-          return ofPkcs8(OldKeyFormat.toPkcs8(block.type, block.bytes(file), file), file);
-        }
-        default -> {}
+      if (block.type.equals("PRIVATE KEY")) {
+        return ofPkcs8(block.bytes(file), file);
+      } else if (block.type.matches("(EC|RSA) PRIVATE KEY")) {
+        return ofPkcs8(OldKeyFormat.toPkcs8(block.type, block.bytes(file), file), file);
       }
     }
     throw new IOException(file + " has no private key in PEM format");
@@ -103,11 +99,7 @@ final class PemFile {
 
   private static List<Block> blocks(Path file) throws IOException {
     Matcher found = BLOCK.matcher(text(file));
-    List<Block> blocks = new ArrayList<>();
-    while (found.find()) {
-      blocks.add(new Block(found.group(1), found.group(2)));
-    }
-    return blocks;
+    return found.results().map(it -> new Block(it.group(1), it.group(2))).toList();
   }
 
   private static String text(Path file) throws IOException {

@@ -83,8 +83,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   private static void requireValidNow(X509Certificate certificate) throws CertificateException {
     String problem = TlsFailure.dateProblem(certificate);
     if (problem != null) {
-      throw new CertificateException(
-          "the certificate of %s %s".formatted(CertifiedName.of(certificate), problem));
+      throw refusal(certificate, problem, null);
     }
   }
 
@@ -105,19 +104,14 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
           identity.current().authorities().stream().filter(TrustedAuthorities::isValidNow),
           Date.from(Instant.now()));
     } catch (GeneralSecurityException e) {
-      CertifiedName holder = CertifiedName.of(chain[0]);
+      var top = chain[chain.length - 1].getIssuerX500Principal();
       List<X509Certificate> issuers = new ArrayList<>(Arrays.asList(chain));
       expired().stream()
-          .filter(
-              authority ->
-                  chain[chain.length - 1]
-                      .getIssuerX500Principal()
-                      .equals(authority.getSubjectX500Principal()))
+          .filter(it -> top.equals(it.getSubjectX500Principal()))
           .forEach(issuers::add);
       String invalid = TlsFailure.authorityProblem(issuers);
       if (invalid != null) {
-        throw new CertificateException(
-            "the certificate of %s is invalid, because its %s".formatted(holder, invalid), e);
+        throw refusal(chain[0], "is invalid, because its " + invalid, e);
       }
       throw foreign(chain[0], e);
     }
@@ -158,13 +152,15 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   }
 
   private CertificateException foreign(X509Certificate certificate, Exception cause) {
+    String issuer = certificate.getIssuerX500Principal().getName();
+    String trusted = "an authority in " + identity.files().authorities();
+    return refusal(certificate, "is from '" + issuer + "', and not from " + trusted, cause);
+  }
+
+  private static CertificateException refusal(
+      X509Certificate certificate, String fault, @Nullable Exception cause) {
     return new CertificateException(
-        "the certificate of %s is from '%s', and not from an authority in %s"
-            .formatted(
-                CertifiedName.of(certificate),
-                certificate.getIssuerX500Principal().getName(),
-                identity.files().authorities()),
-        cause);
+        "the certificate of " + CertifiedName.of(certificate) + " " + fault, cause);
   }
 
   private X509ExtendedTrustManager manager() throws CertificateException {
@@ -194,7 +190,8 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     }
   }
 
-  private void checkClient(X509Certificate[] chain) throws CertificateException {
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
     rules().checkClient(chain);
     if (rules().trustsAll()) {
       return;
@@ -202,9 +199,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
     requireValidNow(chain[0]);
     requireAuthority(chain);
     if (!CertificateUse.CLIENT.isAllowedBy(chain[0])) {
-      throw new CertificateException(
-          "the certificate of %s %s"
-              .formatted(CertifiedName.of(chain[0]), TlsFailure.NOT_FOR_CLIENTS));
+      throw refusal(chain[0], TlsFailure.NOT_FOR_CLIENTS, null);
     }
   }
 
@@ -222,11 +217,8 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    checkServer(
-        chain,
-        type,
-        host(engine.getHandshakeSession()),
-        manager -> manager.checkServerTrusted(chain, type, engine));
+    String host = host(engine.getHandshakeSession());
+    checkServer(chain, type, host, manager -> manager.checkServerTrusted(chain, type, engine));
   }
 
   @Override
@@ -237,18 +229,13 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkClient(chain);
+    checkClientTrusted(chain, type);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    checkClient(chain);
-  }
-
-  @Override
-  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    checkClient(chain);
+    checkClientTrusted(chain, type);
   }
 
   /// None: clients choose their certificate without a list.
