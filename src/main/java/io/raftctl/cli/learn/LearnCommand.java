@@ -10,7 +10,6 @@ import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.learn.LessonResult.Outcome;
 import io.raftctl.cli.local.PageOpener;
-import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
@@ -26,6 +25,7 @@ import java.io.PrintStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -138,13 +138,11 @@ public final class LearnCommand extends Subcommand {
   }
 
   /// The text of the lesson with this name, or else of the file.
-  private static String text(String name, Console console) throws IOException {
-    String own = Course.text(name);
-    String text = own != null ? own : ScenarioFiles.read(name, console);
-    if (text == null) {
-      throw ClusterException.usage("there is no lesson and no file '" + name + "'", LIST_HINT);
-    }
-    return text;
+  private static String text(String name, Console console) {
+    String missing = "there is no lesson and no file '" + name + "'";
+    return Optional.ofNullable(Course.text(name))
+        .or(() -> TextInput.find(name, console))
+        .orElseThrow(() -> ClusterException.usage(missing, LIST_HINT));
   }
 
   private static ExitCode teach(Report report, String name, boolean atTask, Progress progress)

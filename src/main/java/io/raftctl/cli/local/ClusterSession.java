@@ -2,7 +2,6 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
-import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
@@ -26,7 +25,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -59,22 +57,8 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     if (script == null || script.equals("-")) {
       return new Input(TextInput.lines(report.console().in()), report.console().inputName());
     }
-    return new Input(new BufferedReader(new StringReader(read(script, "--script"))), script);
-  }
-
-  /// The text of a script.
-  ///
-  /// @param option the option that has named it
-  String read(String script, String option) {
-    try {
-      return TextInput.read(report.console().directory().resolve(script));
-    } catch (CharacterCodingException e) {
-      throw ClusterException.usage(script + " is not valid UTF-8", TextInput.ADVICE);
-    } catch (NoSuchFileException e) {
-      throw ClusterException.local("there is no file " + script, "check the name after " + option);
-    } catch (IOException e) {
-      throw FileErrors.failed("cannot read " + script, e, "name a readable file");
-    }
+    String text = TextInput.ofOption("--script", script, report.console());
+    return new Input(new BufferedReader(new StringReader(text)), script);
   }
 
   /// Makes this process run the faults of commands such as `raftctl kill`.

@@ -6,6 +6,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.script.ScriptCheck;
 import io.raftctl.lab.script.ScriptRunner;
@@ -43,7 +44,7 @@ final class FaultScript {
     this.session = session;
     this.console = session.report().console();
     this.file = file;
-    this.text = session.read(file, "--faults");
+    this.text = TextInput.ofOption("--faults", file, console);
     this.lines = new LineNumberReader(new StringReader(text));
     this.hasCommand =
         ScriptCheck.require(text, file, nodes, session.commandLine().apply(session.report()));

@@ -136,11 +136,9 @@ public final class ScenarioCommand extends Subcommand {
         throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
       }
     }
-    String text = ScenarioFiles.read(name, console);
-    if (text == null) {
-      Story own = BuiltInScenarios.named(name);
-      text = own != null ? own.text() : Course.text(name);
-    }
+    Story own = BuiltInScenarios.named(name);
+    String text =
+        TextInput.find(name, console).orElse(own != null ? own.text() : Course.text(name));
     if (text == null) {
       throw ClusterException.usage(
           "there is no file and no scenario '" + name + "'",

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.file.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -11,9 +13,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A text file or standard input as UTF-8, even if it was saved as UTF-16 or with a byte-order
@@ -58,6 +63,26 @@ public final class TextInput extends InputStream {
     try (InputStream in = Files.newInputStream(file)) {
       return read(in);
     }
+  }
+
+  /// The text of a file that the user has named; empty if there is no such file.
+  public static Optional<String> find(String name, Console console) {
+    try {
+      return Optional.of(read(console.directory().resolve(name)));
+    } catch (CharacterCodingException e) {
+      throw ClusterException.usage(name + " is not valid UTF-8", ADVICE);
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot read " + name, e, "name a readable file");
+    }
+  }
+
+  /// The text of the file that an option names.
+  public static String ofOption(String option, String name, Console console) {
+    String hint = "check the name after " + option;
+    return find(name, console)
+        .orElseThrow(() -> ClusterException.local("there is no file " + name, hint));
   }
 
   @Override

@@ -1,15 +1,13 @@
 package io.raftctl.cli.trial;
 
-
-import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.page.PageFile;
-import io.raftctl.cli.scenario.ScenarioFiles;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.trial.Trial;
 import io.raftctl.lab.trial.Trial.Stage;
@@ -132,12 +130,9 @@ public final class TestRaftCommand extends Subcommand {
     }
   }
 
-  private FieldNames fieldNames(Report report) throws IOException {
+  private FieldNames fieldNames(Report report) {
     String file = Options.valueOr(names, "");
-    String text = file.isEmpty() ? "" : ScenarioFiles.read(file, report.console());
-    if (text == null) {
-      throw ClusterException.local("the file " + file + " does not exist", "check its name");
-    }
+    String text = file.isEmpty() ? "" : TextInput.ofOption("--names", file, report.console());
     return Options.parse(file, text, FieldNames::new);
   }
 

@@ -1,12 +1,9 @@
 package io.raftctl.server.routes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.JsonData;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyValue;
-import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HexFormat;
 
@@ -17,9 +14,10 @@ public final class KeyJson {
   /// Adds a field with the bytes as text. If they are not valid UTF-8, they are encoded in Base64,
   /// and the field's name ends in `Base64`.
   public static void add(String field, Bytes bytes, JsonObject json) {
-    try {
-      json.put(field, UTF_8.newDecoder().decode(bytes.buffer()).toString());
-    } catch (CharacterCodingException e) {
+    String text = bytes.exactText();
+    if (text != null) {
+      json.put(field, text);
+    } else {
       json.put(field + "Base64", Base64.getEncoder().encodeToString(bytes.toArray()));
     }
   }
