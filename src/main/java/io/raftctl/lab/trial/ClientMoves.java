@@ -3,13 +3,9 @@ package io.raftctl.lab.trial;
 import static io.raftctl.lab.trial.Script.require;
 import static io.raftctl.lab.trial.wire.Packets.YES;
 
-import io.raftctl.lab.trial.judge.Finding;
-import io.raftctl.lab.trial.judge.Requirement;
 import io.raftctl.lab.trial.network.Call;
 import io.raftctl.lab.trial.network.Network;
-import io.raftctl.lab.trial.wire.Packet;
 import io.raftctl.lab.trial.wire.Packets;
-import io.raftctl.lab.trial.wire.Position;
 import java.util.List;
 
 /// The steps of a [Script] in which clients send requests.
@@ -24,31 +20,10 @@ record ClientMoves(Script script, TestedCluster cluster, Network network) {
       if (network.await(script.patience, call::isAnswered) && call.isDone()) {
         done++;
       } else {
-        requireCommit(call);
+        new Diagnosis(cluster, network, script.begin).requireCommit(call, script.patience);
         require(network.now() < end, at + " acknowledged no write");
         network.pass(cluster.heartbeat);
       }
-    }
-  }
-
-  /// Blames a leader that does not commit its entry, although a majority has confirmed it.
-  private void requireCommit(Call call) {
-    Position last = network.judge.logs.last(cluster.ledTerm());
-    Packets current = Packets.APPEND.from(call.node).inTerm(last.term());
-    Packets whole = current.and(Packets.reaching(last.index()));
-    Packets confirms = YES.and(Packets.DELIVERED).and(it -> it.answers(whole));
-    int holders = network.senders(script.begin, confirms).size() + 1;
-    if (holders < script.majority || network.await(script.patience, call::isAnswered)) {
-      return;
-    }
-    List<Packet> latest = network.sent(network.now() - cluster.timeout, current);
-    if (!latest.isEmpty() && latest.stream().allMatch(it -> it.rpc.commit() < last.index())) {
-      String message =
-          "%s has not answered '%s', although %d nodes have confirmed %s"
-              .formatted(call.node, call, holders, last);
-      throw new Finding(Requirement.CLIENT_ANSWER, call.node, message)
-          .with(network.sent(script.begin, confirms))
-          .with(latest.getLast());
     }
   }
 

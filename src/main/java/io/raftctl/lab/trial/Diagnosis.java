@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Explains why a cluster without faults has made no progress since a time.
+/// Explains why a cluster with a connected majority has made no progress since a time.
 record Diagnosis(TestedCluster cluster, Network network, long sinceMicros) {
   private static final String HANGS =
       "check that it reads its input, flushes its output, and is not in a deadlock";
@@ -154,6 +154,27 @@ record Diagnosis(TestedCluster cluster, Network network, long sinceMicros) {
     return network.sent(promise.askedMicros(), accepted.answering(APPEND.but(whole))).stream()
         .findFirst()
         .map(late -> finding.with(promise).with(late.requests).with(late).with(refusal));
+  }
+
+  /// Waits for the answer to a call if a majority has confirmed the leader's last entry.
+  ///
+  /// @throws Finding if the leader goes on without committing that entry
+  void requireCommit(Call call, long waitMicros) {
+    Position last = network.judge.logs.last(cluster.ledTerm());
+    Packets current = APPEND.from(call.node).inTerm(last.term());
+    Packets whole = current.and(Packets.reaching(last.index()));
+    Packets confirms = YES.and(DELIVERED).and(it -> it.answers(whole));
+    int holders = network.senders(sinceMicros, confirms).size() + 1;
+    if (holders <= network.nodes.size() / 2 || network.await(waitMicros, call::isAnswered)) {
+      return;
+    }
+    List<Packet> latest = network.sent(network.now() - cluster.timeout, current);
+    if (!latest.isEmpty() && latest.stream().allMatch(it -> it.rpc.commit() < last.index())) {
+      String message =
+          "%s has not answered '%s', although %d nodes have confirmed %s"
+              .formatted(call.node, call, holders, last);
+      throw of(Requirement.CLIENT_ANSWER, call.node, message, confirms).with(latest.getLast());
+    }
   }
 
   private Finding aboutClients(String fact) {

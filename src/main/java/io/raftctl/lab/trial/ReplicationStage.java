@@ -43,8 +43,8 @@ final class ReplicationStage extends Script {
     network.allowed = ALL.but(Packets.at(node));
     clients.write(leader, 4);
     clients.ask(List.of(node), "read");
-    elections.electAnyBut(
-        node); // A new leader begins at the end of its log, so the follower must refuse.
+    // A new leader begins at the end of its log, so the follower must refuse.
+    elections.electAnyBut(node);
   }
 
   private void unknownCommit() {

@@ -33,7 +33,7 @@ public final class TestedCluster {
 
   final Network network;
 
-  /// The longest election timeout that was seen, and the time between heartbeats, in microseconds.
+  /// The slowest follower's election timeout, and the time between heartbeats, in microseconds.
   public long timeout = SECOND / 2;
 
   public long heartbeat = SECOND / 10;
