@@ -80,6 +80,25 @@ class TrialTest {
     assertThat(trial.cluster.heartbeat / 1_000).isBetween(millis / 5 - 1L, millis / 5 + 1L);
   }
 
+  @Test
+  void slowStartDoesNotCountAsTheTimeout() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
+    programs.delayOutput("n2", 3_000_000);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+
+    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+
+    assertThat(trial.cluster.timeout / 1_000).isBetween(300L, 605L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void leaderThatStepsDownEarlyReachesAllSituations(int seed) throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Trait.STEPS_DOWN_EARLY), 3, 2_000, seed);
+
+    assertThat(trial.verdict()).as("%s", trial.outcomes).isEqualTo(Result.PASS);
+  }
+
   @ParameterizedTest
   @EnumSource(
       names = {

@@ -42,6 +42,7 @@ final class SampleRaft {
   private final Map<String, Integer> nextIndex = new TreeMap<>();
   private final Map<String, Integer> matchIndex = new TreeMap<>();
   private final Set<String> answering = new TreeSet<>();
+  private final Set<Integer> answered = new TreeSet<>();
   private int messages;
   private long now;
   private long electionMicros = Long.MAX_VALUE;
@@ -91,13 +92,15 @@ final class SampleRaft {
       boolean givesUp = role == NodeRole.CANDIDATE && has(Bug.CANDIDATE_NEVER_RETRIES);
       if (role != NodeRole.LEADER && !has(Bug.NEVER_CAMPAIGNS) && !givesUp) {
         campaign(has(Trait.PRE_VOTE));
-      } else if (has(Trait.STICKY_LEADER) && answering.size() + 1 < majority()) {
+      } else if ((has(Trait.STICKY_LEADER) && answering.size() + 1 < majority())
+          || (has(Trait.STEPS_DOWN_EARLY) && !peers.isEmpty())) {
         stepDown();
       }
       answering.clear();
     }
     if (role == NodeRole.LEADER && now >= heartbeatMicros) {
-      heartbeatMicros = has(Bug.SENDS_ONE_HEARTBEAT) ? Long.MAX_VALUE : now + timeoutMicros / 5;
+      long pause = timeoutMicros / (has(Trait.STEPS_DOWN_EARLY) ? 2 : 5);
+      heartbeatMicros = has(Bug.SENDS_ONE_HEARTBEAT) ? Long.MAX_VALUE : now + pause;
       // The missing minimum does harm only with heartbeats that leave entries out.
       if (has(Trait.EMPTY_HEARTBEATS) || has(Bug.COMMITS_WITHOUT_MINIMUM)) {
         peers.forEach(peer -> replicate(peer, 0));
@@ -343,6 +346,10 @@ final class SampleRaft {
       return;
     }
     answering.add(from);
+    if (has(Trait.STEPS_DOWN_EARLY)
+        && (has(Trait.NO_IN_REPLY_TO) || answered.add(body.getInt("in_reply_to")))) {
+      electionMicros = now + timeoutMicros;
+    }
     int next = nextIndex.get(from);
     int match = matchIndex.get(from);
     if (body.getBoolean("success")) {

@@ -26,6 +26,7 @@ public final class SimulatedPrograms implements Programs {
   private final Map<String, JsonObject> disks = new TreeMap<>();
   private final PriorityQueue<Line> lines =
       new PriorityQueue<>(Comparator.comparingLong(Line::micros).thenComparingLong(Line::number));
+  private final Map<String, Long> silentUntil = new TreeMap<>();
   private long now;
   private long count;
 
@@ -45,6 +46,11 @@ public final class SimulatedPrograms implements Programs {
             seed);
     trial.run(List.of(Stage.values()), true, new Trial.Listener() {});
     return trial;
+  }
+
+  /// Keeps back all that a node prints after `init_ok` until a time, as a slow start does.
+  public void delayOutput(String node, long untilMicros) {
+    silentUntil.put(node, untilMicros);
   }
 
   @Override
@@ -77,7 +83,8 @@ public final class SimulatedPrograms implements Programs {
         choices.contains(Trait.THREADS)
             ? random.nextLong(random.nextInt(50) == 0 ? 30_000 : 2_000)
             : 0;
-    lines.add(new Line(now + 200 + delay, ++count, node, text, isInput));
+    long earliest = isInput || text.contains("init_ok") ? 0 : silentUntil.getOrDefault(node, 0L);
+    lines.add(new Line(Math.max(earliest, now + 200 + delay), ++count, node, text, isInput));
   }
 
   @Override

@@ -45,7 +45,9 @@ record Spelling(Set<? extends Enum<?>> traits) {
   JsonObject read(JsonObject wire) {
     JsonObject fields = wire.getObject("payload", wire);
     JsonObject body =
-        JsonData.of("type", own(wire.getString("type"))).and("msg_id", wire.getInt("msg_id"));
+        JsonData.of("type", own(wire.getString("type")))
+            .and("msg_id", wire.getInt("msg_id"))
+            .and("in_reply_to", wire.getInt("in_reply_to"));
     INDEXES.forEach(it -> body.put(it, fields.getInt(name(it)) - offset(it)));
     Stream.of(NUMBERS, FLAGS, List.of("entries", "state"))
         .flatMap(List::stream)

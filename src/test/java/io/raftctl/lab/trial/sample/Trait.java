@@ -5,6 +5,9 @@ public enum Trait {
   PRE_VOTE,
   /// A node ignores candidates while it has a leader, and a leader without a majority steps down.
   STICKY_LEADER,
+  /// As in Maelstrom's tutorial, a leader sends only two heartbeats in a timeout, and steps down
+  /// after one timeout without a reply. A second reply to a request does not count.
+  STEPS_DOWN_EARLY,
   NO_OP,
   SNAPSHOTS,
   PIPELINING,
