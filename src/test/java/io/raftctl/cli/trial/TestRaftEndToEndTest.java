@@ -122,6 +122,7 @@ class TestRaftEndToEndTest {
             1,
             "line 3, which is not a JSON object"),
         Arguments.of(INIT + "echo '{}'; sleep 600", 1, "is not a message"),
+        Arguments.of(INIT + "echo '{}{}'; sleep 600", 1, "from one thread at a time"),
         Arguments.of(
             INIT + "echo '{\"a\":" + "[".repeat(70) + "]".repeat(70) + "}'; sleep 600",
             1,

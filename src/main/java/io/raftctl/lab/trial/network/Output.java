@@ -16,7 +16,11 @@ public record Output(String node, long number, String line) {
   JsonObject message() {
     JsonObject json = Json.object(line);
     if (json == null) {
-      throw refusal("is not a JSON object", "print other text on standard error");
+      String advice =
+          line.startsWith("{")
+              ? "print each message as one line of JSON, from one thread at a time"
+              : "print other text on standard error";
+      throw refusal("is not a JSON object", advice);
     }
     if (!isFlat(json, DEPTH_MAX)) {
       throw refusal("has more than " + DEPTH_MAX + " levels", "nest less");
