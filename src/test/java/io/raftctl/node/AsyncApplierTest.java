@@ -311,7 +311,7 @@ class AsyncApplierTest {
   }
 
   private static MemoryGuard ampleMemory() {
-    return new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false);
+    return new MemoryGuard(() -> 0, () -> 0, _ -> false);
   }
 
   @Test

@@ -21,7 +21,7 @@ class DamagedLeaderTest {
   @Test
   void eventSaysWhyItStopsLeading() {
     LoneNode node =
-        new LoneNode(new KeyValueStore(), new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false));
+        new LoneNode(new KeyValueStore(), new MemoryGuard(() -> 0, () -> 0, _ -> false));
     NodeFeed feed =
         new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> 1_000_000, () -> false);
     node.submit("put k v".getBytes(UTF_8));

@@ -10,16 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// A node whose memory is so full that it takes no command, not even a deletion.
 class FullMemoryTest {
-  private static final Memory FULL =
-      new Memory() {
-        @Override
-        public int usedPermille() {
-          return 950;
-        }
-
-        @Override
-        public void measure() {}
-      };
+  private static final Memory FULL = () -> 950;
 
   @Test
   void refusalNamesTheMemoryAndNotTheDisk() {

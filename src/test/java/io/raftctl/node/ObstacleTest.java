@@ -28,8 +28,7 @@ class ObstacleTest {
   private LoneNode start(int quotaPermille) {
     LoneNode node =
         new LoneNode(
-            new KeyValueStore(),
-            new MemoryGuard(new AmpleMemory(), () -> quotaPermille, _ -> false));
+            new KeyValueStore(), new MemoryGuard(() -> 0, () -> quotaPermille, _ -> false));
     node.submit("put k v".getBytes(UTF_8));
     node.turn();
     feed.starts(node.loop, 1_000, () -> {});

@@ -41,8 +41,7 @@ class TurnAllocationTest {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final KeyValueStore store = new KeyValueStore();
-  private final LoneNode node =
-      new LoneNode(store, new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false));
+  private final LoneNode node = new LoneNode(store, new MemoryGuard(() -> 0, () -> 0, _ -> false));
   private final List<Answer> answers = node.answers;
 
   /// Writes all keys.

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// A node reports its log only to readers. Its other events say so.
 class UnrecordedLogTest {
   private final LoneNode node =
-      new LoneNode(new KeyValueStore(), new MemoryGuard(new AmpleMemory(), () -> 0, _ -> false));
+      new LoneNode(new KeyValueStore(), new MemoryGuard(() -> 0, () -> 0, _ -> false));
   private long nowMicros = 1_000_000_000;
   private final NodeFeed feed =
       new NodeFeed(LoneNode.SELF, new LinkFaults(LoneNode.SELF), () -> nowMicros, () -> false);

@@ -76,7 +76,7 @@ final class FaultInjector {
 
   private void useMemory(SimulatedNode node, int percent) {
     world.note(node.id(), "the memory of " + node.id() + " is " + percent + " % in use");
-    node.memory().use(10 * percent);
+    node.useMemory(10 * percent);
   }
 
   private void cut(LinkCut linkCut) {

@@ -6,10 +6,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// The part of this process's heap that was in use after the last garbage collections.
@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// The current usage would be useless: it reaches the maximum again and again, however small the
 /// data are.
 public final class HeapMemory implements Memory {
-  /// The pause after each collection that this class starts, as a multiple of its duration. It
-  /// limits the share of the time that collections take.
+  /// The collections that this class starts take at most a twentieth of the time.
   private static final int PAUSE_FACTOR = 20;
+
+  /// That limit is an average over this time, so short collections can follow each other at once.
+  private static final long AVERAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final List<MemoryPoolMXBean> pools =
       ManagementFactory.getMemoryPoolMXBeans().stream()
@@ -28,8 +30,8 @@ public final class HeapMemory implements Memory {
 
   private final @Nullable GarbageCollectorMXBean young = youngCollector().orElse(null);
   private final long bytes = Runtime.getRuntime().maxMemory();
-  private final AtomicBoolean measuring = new AtomicBoolean();
-  private volatile long nextNanos = System.nanoTime();
+  private volatile boolean isMeasuring;
+  private volatile long nextNanos = System.nanoTime() - AVERAGE_NANOS;
 
   /// Empty if the collector is not G1.
   static Optional<GarbageCollectorMXBean> youngCollector() {
@@ -76,20 +78,27 @@ public final class HeapMemory implements Memory {
         .sum();
   }
 
-  /// Runs a garbage collection on another thread, unless one is running or has just run. It pauses
-  /// all threads, for about half a second per GB in use.
+  /// Runs a garbage collection on another thread. G1 pauses all threads for about 0.5 s per GB.
   @Override
-  public void measure() {
-    if (System.nanoTime() - nextNanos >= 0 && measuring.compareAndSet(false, true)) {
-      Thread.ofPlatform().name("measure-heap").daemon().start(this::collect);
+  public boolean measure() {
+    if (isMeasuring || System.nanoTime() - nextNanos < 0) {
+      return false;
     }
+    isMeasuring = true;
+    Thread.ofPlatform().name("measure-heap").daemon().start(this::collect);
+    return true;
+  }
+
+  @Override
+  public boolean isMeasuring() {
+    return isMeasuring;
   }
 
   private void collect() {
     long begun = System.nanoTime();
     System.gc();
     long ended = System.nanoTime();
-    nextNanos = ended + PAUSE_FACTOR * (ended - begun);
-    measuring.set(false);
+    nextNanos = Math.max(nextNanos, ended - AVERAGE_NANOS) + PAUSE_FACTOR * (ended - begun);
+    isMeasuring = false;
   }
 }

@@ -46,6 +46,7 @@ public final class MemoryGuard {
   private boolean heapIsShort;
   private boolean quotaIsUsed;
   private boolean isFull;
+  private boolean awaitsMeasurement;
   private int ticks;
 
   /// Whether a new measurement may show less memory in use: the last one included commands in
@@ -118,24 +119,31 @@ public final class MemoryGuard {
     for (Input input : arrived) {
       ticks += input instanceof Input.Tick ? 1 : 0;
     }
-    if (ticks / SAMPLE_TICKS > before / SAMPLE_TICKS) {
+    if (awaitsMeasurement || ticks / SAMPLE_TICKS > before / SAMPLE_TICKS) {
       sampleHeap();
     }
     if (ticks >= MEASURE_TICKS) {
       ticks = 0;
       if (heapIsShort && outdated) {
-        outdated = false;
-        memory.measure();
+        outdated = !memory.measure();
       }
     }
   }
 
+  /// A sample can include much garbage, so a measurement must confirm that a limit is reached.
   private void sampleHeap() {
+    if (memory.isMeasuring()) {
+      return;
+    }
     int used = memory.usedPermille();
     boolean wasShort = heapIsShort;
-    heapIsShort = used >= (wasShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
-    outdated |= heapIsShort && !wasShort;
-    isFull = used >= FULL_PERMILLE;
+    boolean reachesLimit = !isFull && used >= (wasShort ? FULL_PERMILLE : SHORT_PERMILLE);
+    awaitsMeasurement = reachesLimit && !awaitsMeasurement && memory.measure();
+    if (!awaitsMeasurement) {
+      heapIsShort = used >= (wasShort ? ENOUGH_PERMILLE : SHORT_PERMILLE);
+      outdated |= heapIsShort && !wasShort;
+      isFull = used >= FULL_PERMILLE;
+    }
   }
 
   /// Only the leader refuses writes because of the quota, so only there it counts as used.

@@ -20,16 +20,25 @@ final class MemoryGuardTest {
   /// A node's memory, and the number of its measurements.
   private static final class Heap implements Memory {
     int used;
+    int garbage;
     int measures;
+    boolean isMeasuring;
+    boolean mayMeasure = true;
 
     @Override
     public int usedPermille() {
-      return used;
+      return used + garbage;
     }
 
     @Override
-    public void measure() {
-      measures++;
+    public boolean measure() {
+      isMeasuring = mayMeasure;
+      return isMeasuring;
+    }
+
+    @Override
+    public boolean isMeasuring() {
+      return isMeasuring;
     }
   }
 
@@ -53,6 +62,16 @@ final class MemoryGuardTest {
   private void use(int permille) {
     heap.used = permille;
     pass(10);
+    finishMeasurement();
+  }
+
+  private void finishMeasurement() {
+    if (heap.isMeasuring) {
+      heap.isMeasuring = false;
+      heap.garbage = 0;
+      heap.measures++;
+      filtered(false);
+    }
   }
 
   private void pass(int ticks) {
@@ -71,7 +90,7 @@ final class MemoryGuardTest {
     quotaPermille = 899;
     filtered(true);
     assertThat(memory.isShort()).isFalse();
-    assertThat(heap.measures).isZero();
+    assertThat(heap.isMeasuring).isFalse();
   }
 
   @Test
@@ -139,14 +158,55 @@ final class MemoryGuardTest {
   @Test
   void shortMemoryIsMeasuredAgain() {
     pass(1000);
-    assertThat(heap.measures).isZero();
+    assertThat(heap.isMeasuring).isFalse();
     use(700);
-    pass(300);
-    pass(1000);
-    assertThat(heap.measures).isEqualTo(1);
+    assertMeasuresOnce();
     filtered(true, proposal(1, "del a"));
+    assertMeasuresOnce();
+  }
+
+  private void assertMeasuresOnce() {
     pass(300);
+    assertThat(heap.isMeasuring).isTrue();
+    finishMeasurement();
     pass(1000);
-    assertThat(heap.measures).isEqualTo(2);
+    assertThat(heap.isMeasuring).isFalse();
+  }
+
+  @Test
+  void garbageCausesNoRefusal() {
+    heap.used = 650;
+    heap.garbage = 300;
+    pass(10);
+    pass(10);
+    filtered(true, proposal(1, "put a 1"));
+    finishMeasurement();
+    filtered(true, proposal(2, "put a 2"));
+
+    assertThat(refused).isEmpty();
+    assertThat(heap.measures).isOne();
+  }
+
+  @Test
+  void garbageDoesNotMakeShortMemoryFull() {
+    use(700);
+    heap.garbage = 250;
+    use(700);
+
+    assertThat(memory.isShort()).isTrue();
+    assertThat(memory.isFull()).isFalse();
+  }
+
+  @Test
+  void sampleCountsUntilAMeasurementIsPossible() {
+    heap.mayMeasure = false;
+    heap.garbage = 300;
+    use(400);
+    pass(300);
+    assertThat(memory.isShort()).isTrue();
+
+    heap.mayMeasure = true;
+    assertMeasuresOnce();
+    assertThat(memory.isShort()).isFalse();
   }
 }

@@ -164,7 +164,9 @@ public final class NodeRun implements AutoCloseable {
     Snapshots snapshots = new Snapshots(id, storage, machine, threads);
     MemoryGuard memory =
         new MemoryGuard(
-            node.memory(), () -> 0, command -> world.keepsHistory() && observed.frees(command));
+            node::memoryPermille,
+            () -> 0,
+            command -> world.keepsHistory() && observed.frees(command));
     loop = new NodeLoop(raft, store, this::sync, this::send, pending, applier, snapshots, memory);
     long begun = node.clock().micros() - random.nextLong(node.tickMicros());
     ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);

@@ -54,7 +54,7 @@ public final class SimulatedNode {
   private final MachineClock clock;
   private SimulatedDisk disk;
   private final DiskTrouble trouble;
-  private final SimulatedMemory memory = new SimulatedMemory();
+  private int memoryPermille;
 
   /// The tokens and users that the node keeps in a file of their own.
   public AccessTable accessCopy = AccessTable.EMPTY;
@@ -157,8 +157,12 @@ public final class SimulatedNode {
     return disk;
   }
 
-  public SimulatedMemory memory() {
-    return memory;
+  int memoryPermille() {
+    return memoryPermille;
+  }
+
+  public void useMemory(int permille) {
+    memoryPermille = permille;
   }
 
   /// The current faults of the disk.
@@ -423,7 +427,7 @@ public final class SimulatedNode {
   /// planned end.
   public void endFaults() {
     trouble.end();
-    memory.use(0);
+    memoryPermille = 0;
     if (trouble.hangsForGood()) {
       crash();
     }

@@ -3,7 +3,7 @@
 /// ```
 /// SimulatedNode -> NodeRun -> NodeLoop, SegmentedLog       production code
 ///       |             \-> SimulatedServices -> ObservedNode the service layer
-/// MachineClock, SimulatedMemory, DiskTrouble, DiskRot
+/// MachineClock, DiskTrouble, DiskRot
 /// ```
 ///
 /// Read [SimulatedNode] first: its disk outlasts crashes. A [NodeRun] lasts from one start to the
