@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntPredicate;
@@ -269,20 +268,26 @@ public final class ClusterMembers {
 
   private void dropRemovedLocked(Duration timeout) {
     Members members = awaitMembers(timeout);
+    Members seen = cluster.known();
+    if (members == null && seen != null && !removedNodes(seen).isEmpty()) {
+      members = awaitMembers(OBSERVE_TIMEOUT); // An election follows the removal of a leader.
+    }
     if (members == null) {
       return;
     }
-    Set<String> ids = new TreeSet<>();
-    members.members().forEach(member -> ids.add(member.id()));
+    Set<String> ids = Set.copyOf(members.members().stream().map(Members.Member::id).toList());
     boolean unchanged = members.removed().isEmpty() && ids.equals(Set.copyOf(cluster.ids()));
     if (!unchanged && !cluster.description().changed()) {
       listed.change(ClusterDescription::withFounders);
     }
-    List<NodeProcess> removed =
-        cluster.nodes().stream().filter(node -> members.removed().contains(node.id())).toList();
+    List<NodeProcess> removed = removedNodes(members);
     if (!removed.isEmpty() && isCommitted(removed)) {
       stopAndUnlist(removed);
     }
+  }
+
+  private List<NodeProcess> removedNodes(Members members) {
+    return cluster.nodes().stream().filter(node -> members.removed().contains(node.id())).toList();
   }
 
   /// An uncommitted removal may still be undone. Repeating the removal changes nothing, and returns

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
@@ -197,6 +198,21 @@ class GrowingClusterEndToEndTest {
     ProcessRun next = raftctl.script("wait converged", "local-cluster", "--name", "apart");
     assertThat(next.err()).isEmpty();
     next.assertExit(0);
+  }
+
+  @Test
+  @LongRun
+  void stopDuringAnElectionDropsARemovedMember() throws Exception {
+    raftctl.run("local-cluster", "--name=apart", "--detach", "-n", "4", "--slow=5").assertExit(0);
+    raftctl.script("wait converged", "local-cluster", "attach", "apart").assertExit(0);
+    RaftctlProcess inside = new RaftctlProcess(raftctl.directory("apart"));
+    inside.run("leader", "transfer", "1", "--timeout=30s").assertExit(0);
+    inside.run("member", "remove", "4", "--timeout=30s").assertExit(0);
+    Signal.STOP.sendTo(raftctl.description("apart").nodes().getFirst().process());
+
+    raftctl.run("local-cluster", "stop", "apart").assertExit(0);
+
+    assertThat(nodes("apart")).containsExactly("1", "2", "3");
   }
 
   /// A node that was removed while it was down is refused at its start, and ends. The other nodes
