@@ -7,10 +7,8 @@ import io.raftctl.lab.trial.judge.Finding;
 import io.raftctl.lab.trial.wire.Packet;
 import io.raftctl.process.CommandMark;
 import io.raftctl.process.UserProgram;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -105,10 +103,10 @@ final class ProgramProcess {
   }
 
   private void readOutput(Deque<Line> lines, AtomicLong printed) throws IOException {
-    var stream = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
+    LineReader stream = new LineReader(process.getInputStream(), LINE_CHARS_MAX);
     long number = 0;
     long since = System.nanoTime();
-    for (String text = readLine(stream); text != null; text = readLine(stream)) {
+    for (String text = stream.read(); text != null; text = stream.read()) {
       Output line = new Output(node, ++number, text.replace("\uFEFF", "").strip());
       String limit = text.length() > LINE_CHARS_MAX ? "1 MiB" : "";
       if (printed.addAndGet(Math.max(text.length(), LINE_CHARS_MIN)) > RUN_CHARS_MAX) {
@@ -129,17 +127,6 @@ final class ProgramProcess {
 
   private static Output fail(Finding finding) {
     throw finding;
-  }
-
-  /// Returns a line that exceeds the limit as soon as it does.
-  private static @Nullable String readLine(BufferedReader stream) throws IOException {
-    StringBuilder line = new StringBuilder();
-    for (int next = stream.read(); next >= 0; next = stream.read()) {
-      if (next == '\n' || line.append((char) next).length() > LINE_CHARS_MAX) {
-        return line.toString();
-      }
-    }
-    return null;
   }
 
   /// The end of the log explains a failure, so a full log is renamed instead of cut off.
