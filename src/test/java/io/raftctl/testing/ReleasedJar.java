@@ -6,7 +6,8 @@ import java.nio.file.Path;
 public enum ReleasedJar {
   RELEASE_0_1("0.1.0"),
   RELEASE_0_2("0.2.0"),
-  RELEASE_0_3("0.3.0");
+  RELEASE_0_3("0.3.0"),
+  RELEASE_0_4("0.4.0");
 
   private final String version;
 

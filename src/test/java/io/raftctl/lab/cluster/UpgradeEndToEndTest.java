@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.TokenList;
 import io.raftctl.api.status.Observation;
 import io.raftctl.client.AdminClient;
@@ -120,6 +121,9 @@ class UpgradeEndToEndTest {
         upgraded.add(node.id());
         cluster.start(node);
         awaitWrites();
+        if (release != ReleasedJar.RELEASE_0_1) {
+          putAtEachNode();
+        }
         if (release == ReleasedJar.RELEASE_0_1 && upgraded.size() < cluster.nodes().size()) {
           ClusterClient hasty =
               new ClusterClient(endpoints, Duration.ofSeconds(5), new ClientSession());
@@ -152,8 +156,33 @@ class UpgradeEndToEndTest {
     assertThat(new AdminClient(client).createToken(TOKEN, READER, null).tokens()).hasSize(1);
     NodeProcess last = cluster.nodes().getLast();
     Await.until("an alarm is raised", () -> post(last, ALARM, RAISE).has("alarms"));
-    Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
-    assertThat(Files.readString(last.log())).contains("upgrade this node");
+    if (release == ReleasedJar.RELEASE_0_4) {
+      assertThat(startsWithOldRelease(last)).as("no format is newer than those of 0.4.0").isTrue();
+    } else {
+      Await.until("the old release refuses the log", () -> !startsWithOldRelease(last));
+      assertThat(Files.readString(last.log())).contains("upgrade this node");
+    }
+  }
+
+  /// Old nodes forward to a new leader, or new nodes to an old one. The second put travels in a
+  /// batch.
+  private void putAtEachNode() {
+    for (NodeProcess node : cluster.nodes()) {
+      for (int i = 0; i < 2; i++) {
+        Await.until("node " + node.id() + " takes a put", () -> takesPut(node));
+      }
+    }
+  }
+
+  private static boolean takesPut(NodeProcess node) throws Exception {
+    try {
+      return post(node, "/v3/kv/put", Map.of("key", "aw==")).has("header");
+    } catch (ClusterException e) {
+      assertThat(e.problem().code())
+          .as(e.getMessage())
+          .isIn(ErrorCode.UNAVAILABLE, ErrorCode.INDETERMINATE);
+      return false;
+    }
   }
 
   private boolean startsWithOldRelease(NodeProcess node) {
