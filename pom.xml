@@ -620,7 +620,7 @@
               <outputFile>${project.build.directory}/raftctl.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
-                <!-- Only what certificates need: the rest is four times as large. -->
+                <!-- Only what certificates, passwords and the curve P-256 need: the rest is four times as large. -->
                 <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <includes>
@@ -631,7 +631,18 @@
                     <include>org/bouncycastle/cms/CMSException*</include>
                     <include>org/bouncycastle/crypto/*</include>
                     <include>org/bouncycastle/crypto/generators/*BCrypt*</include>
+                    <include>org/bouncycastle/crypto/constraints/*</include>
+                    <include>org/bouncycastle/crypto/generators/ECKeyPairGenerator*</include>
+                    <include>org/bouncycastle/crypto/params/*</include>
+                    <include>org/bouncycastle/crypto/signers/*DSA*</include>
+                    <include>org/bouncycastle/crypto/signers/Utils*</include>
                     <include>org/bouncycastle/internal/**</include>
+                    <include>org/bouncycastle/math/*</include>
+                    <include>org/bouncycastle/math/ec/*</include>
+                    <include>org/bouncycastle/math/ec/custom/sec/SecP256R1*</include>
+                    <include>org/bouncycastle/math/ec/endo/*</include>
+                    <include>org/bouncycastle/math/field/*</include>
+                    <include>org/bouncycastle/math/raw/*</include>
                     <include>org/bouncycastle/jcajce/io/**</include>
                     <include>org/bouncycastle/jcajce/util/**</include>
                     <include>org/bouncycastle/operator/**</include>

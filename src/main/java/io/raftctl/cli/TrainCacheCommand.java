@@ -24,6 +24,7 @@ import io.raftctl.lab.cluster.process.JavaNodeProgram;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.QuickTls;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.server.NodeServer;
@@ -156,7 +157,10 @@ final class TrainCacheCommand extends Subcommand {
       throws InterruptedException {
     Duration round = Duration.ofSeconds(1);
     int keys = Math.min(requests, 2000);
-    Load load = new Load(isEtcd, CLIENTS, 1, keys, 16, 256, 10, 1, watchers, Duration.ZERO, round);
+    // The second connection goes to the follower, which forwards its puts.
+    Load load =
+        new Load(
+            isEtcd, CLIENTS, isEtcd ? 2 : 1, keys, 16, 256, 10, 1, watchers, Duration.ZERO, round);
     Deadline deadline = Deadline.after(LOAD_TIME_MAX);
     for (long done = 0; done < requests && !deadline.isOver(); ) {
       try {
@@ -194,6 +198,9 @@ final class TrainCacheCommand extends Subcommand {
   }
 
   private static void trainForCommands(Path data, boolean tls) {
+    if (tls) {
+      QuickTls.prepare();
+    }
     ClusterPlan plan =
         ClusterPlan.temporary("train", new ClusterDirectory(data.resolve("cluster")), 1)
             .searchingFrom(Ports.anyBase()); // The usual ports are left to the user's clusters.

@@ -96,6 +96,13 @@ public record CertifiedName(
     return hosts.contains(plain) || hosts.contains(plain.replaceFirst("^[^.]+\\.", "*."));
   }
 
+  /// Whether the certificate has this very IPv4 address, or this very name.
+  static boolean listsExactly(X509Certificate certificate, String host) {
+    int type = host.matches("[0-9.]+|.*:.*") ? IP : DNS;
+    return alternativeNames(certificate).stream()
+        .anyMatch(name -> name.get(0).equals(type) && name.get(1).equals(host));
+  }
+
   public static CertifiedName of(X509Certificate certificate) {
     return of(certificate, CertificateUse.SERVER.isAllowedBy(certificate));
   }

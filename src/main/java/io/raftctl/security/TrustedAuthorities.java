@@ -56,8 +56,7 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
       return;
     }
     try {
-      if (host != null && host.contains("_") && CertifiedName.of(chain[0]).covers(host)) {
-        // The JDK finds no name with an underscore in any certificate, so it checks only the rest.
+      if (host != null && hasName(chain[0], host)) {
         manager().checkServerTrusted(chain, type);
       } else {
         check.run(manager());
@@ -78,6 +77,14 @@ final class TrustedAuthorities extends X509ExtendedTrustManager {
                       names.hosts().isEmpty() ? names : String.join(", ", names.hosts()), host),
               e);
     }
+  }
+
+  /// Whether the JDK need not compare the host. It finds no name with an underscore in any
+  /// certificate, and reads all public authorities first, which would delay each command.
+  private static boolean hasName(X509Certificate certificate, String host) {
+    return host.contains("_")
+        ? CertifiedName.of(certificate).covers(host)
+        : CertifiedName.listsExactly(certificate, host);
   }
 
   private static void requireValidNow(X509Certificate certificate) throws CertificateException {

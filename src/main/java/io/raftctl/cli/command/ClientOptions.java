@@ -64,7 +64,7 @@ public final class ClientOptions {
   /// The nodes of the cluster, from the option, the environment, the file of a local cluster, or
   /// the default address. They have the certificates and the token of these options.
   public Endpoints endpoints(Console console) throws IOException {
-    TlsIdentity identity = tls.identity(console.env(), console.directory(), _ -> {});
+    TlsIdentity identity = tls.ofClient(console);
     Endpoints found =
         Options.read(
             () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));

@@ -4,6 +4,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.security.QuickTls;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
@@ -55,10 +56,18 @@ public final class TlsOptions {
     }
   }
 
+  /// The same for a command that opens a few connections and ends.
+  public @Nullable TlsIdentity ofClient(Console console) {
+    if (file(authorities, console.env(), console.directory()) != null) {
+      QuickTls.prepare();
+    }
+    return identity(console.env(), console.directory(), _ -> {});
+  }
+
   /// The endpoints with the certificates and the token that the environment names. A user logs in.
   public static Endpoints withEnvironment(Console console, Endpoints cluster) {
     Syntax unset = new Syntax();
-    TlsIdentity named = new TlsOptions(unset).identity(console.env(), console.directory(), _ -> {});
+    TlsIdentity named = new TlsOptions(unset).ofClient(console);
     Endpoints secured =
         cluster.with(ClientCredentials.of(named != null ? named : console.certificates()));
     return secured.with(
