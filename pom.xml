@@ -39,6 +39,7 @@
     <skipITs>${skipTests}</skipITs>
     <skip.unit>${skipTests}</skip.unit>
     <skip.cpu-bound>${skip.unit}</skip.cpu-bound>
+    <skip.without-bypass>true</skip.without-bypass>
     <!-- For the compilers, the formatter and the tests: huge pages on Linux, and no verification of classes. -->
     <jvm.options>-XX:VMOptionsFile=${project.basedir}/src/build/jvm.options</jvm.options>
     <!-- The locale is the one that the program sets at its start. -->
@@ -522,6 +523,30 @@
               <skipTests>${skip.cpu-bound}</skipTests>
             </configuration>
           </execution>
+          <!-- The tests of the protocols once more, with all messages passing through grpc-java. -->
+          <execution>
+            <id>without-bypass</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/raftctl/server/connection/*Test.java</include>
+                <include>io/raftctl/server/etcd/*Test.java</include>
+                <include>io/raftctl/server/grpc/SubmitStreamTest.java</include>
+                <include>io/raftctl/transport/grpc/Peer*Test.java</include>
+              </includes>
+              <groups>!end-to-end</groups>
+              <excludedGroups>long</excludedGroups>
+              <environmentVariables>
+                <RAFTCTL_GRPC_BYPASS>off</RAFTCTL_GRPC_BYPASS>
+              </environmentVariables>
+              <reportNameSuffix>without-bypass</reportNameSuffix>
+              <argLine>${jvm.short-tests}</argLine>
+              <forkCount>4</forkCount>
+              <skipTests>${skip.without-bypass}</skipTests>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 
@@ -907,6 +932,7 @@
       <id>long</id>
       <properties>
         <without.long/>
+        <skip.without-bypass>${skip.unit}</skip.without-bypass>
       </properties>
     </profile>
 
@@ -922,6 +948,7 @@
         <without.slow/>
         <without.cpu-bound/>
         <skip.cpu-bound>true</skip.cpu-bound>
+        <skip.without-bypass>true</skip.without-bypass>
       </properties>
     </profile>
 

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +116,7 @@ public final class Exchange {
     return this;
   }
 
+  /// Once it is cancelled, an incomplete request is never completed.
   public CompletableFuture<Result> result() {
     return result;
   }
@@ -140,7 +142,7 @@ public final class Exchange {
       }
       var _ = endsWithin(Duration.ofNanos(quietNanos));
     }
-    return result.join();
+    return result.isCancelled() ? giveUp("cancelled") : result.join();
   }
 
   /// Waits for the end, at most for `time` and until the deadline or an interrupt. The exchange
@@ -150,7 +152,7 @@ public final class Exchange {
       var _ = result.get(deadline.atMost(time).remaining().toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (ExecutionException | TimeoutException | CancellationException e) {
       // The result is still missing.
     }
     return result.isDone();
@@ -283,7 +285,7 @@ public final class Exchange {
   }
 
   private boolean mayComplete() {
-    return stage.compareAndSet(Stage.UNSENT, Stage.SENT);
+    return !result.isCancelled() && stage.compareAndSet(Stage.UNSENT, Stage.SENT);
   }
 
   private void received() {

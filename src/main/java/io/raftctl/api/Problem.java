@@ -45,7 +45,9 @@ public record Problem(
       return null;
     }
     String message = json.getString("message", code);
-    Refusal refusal = Refusal.find(message);
+    // Nodes before 0.5.0 send no such field.
+    String reason = json.getString("reason");
+    Refusal refusal = reason == null ? Refusal.find(message) : Refusal.ofWord(reason);
     return new Problem(
         ErrorCode.of(code),
         message,
@@ -60,6 +62,9 @@ public record Problem(
   /// The problem as a node sends it (docs/use/http.md).
   public JsonObject toJson() {
     JsonObject json = JsonData.of("code", code.text()).and("message", message).and("hint", hint);
+    if (refusal != null) {
+      json.put("reason", refusal.word());
+    }
     if (requestId != null) {
       json.put("requestId", requestId.toString());
     }

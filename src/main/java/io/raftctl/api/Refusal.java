@@ -1,5 +1,6 @@
 package io.raftctl.api;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The errors of etcd's protocol, each with its code for raftctl's own clients. Nodes encode a
@@ -180,6 +181,21 @@ public enum Refusal {
     return status;
   }
 
+  /// The name in the field `reason` of an error in JSON, such as `invalid-login`.
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /// @return null if only a later release knows the word
+  public static @Nullable Refusal ofWord(String word) {
+    for (Refusal refusal : values()) {
+      if (refusal.word().equals(word)) {
+        return refusal;
+      }
+    }
+    return null;
+  }
+
   public String text() {
     return text;
   }
@@ -201,7 +217,8 @@ public enum Refusal {
             ErrorCode.DENIED, WITHOUT_USER, "give --user and --password-file, or --token-file");
   }
 
-  /// The refusal that a node has sent as this message; null if it is another problem.
+  /// The refusal with this text, for etcd's protocol and for the JSON of nodes before 0.5.0; null
+  /// if it is another problem.
   public static @Nullable Refusal find(String message) {
     for (Refusal refusal : values()) {
       if (message.equals(refusal.text) || message.startsWith(refusal.text + ": ")) {

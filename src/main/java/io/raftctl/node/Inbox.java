@@ -24,6 +24,9 @@ final class Inbox {
   /// delays the next heartbeat.
   private static final long TURN_BYTES_MAX = 4 << 20;
 
+  /// A turn with more bytes of inputs is worth a switch to another thread.
+  static final long SHORT_TURN_BYTES_MAX = 64 << 10;
+
   private final ArrayDeque<Input> urgent = new ArrayDeque<>();
   private final ArrayDeque<Input> inputs = new ArrayDeque<>();
   private final long bytesMax;
@@ -60,9 +63,38 @@ final class Inbox {
     arrived.run();
   }
 
-  /// The size of the inputs, without heartbeats and votes.
-  synchronized long bytes() {
-    return bytes;
+  /// Whether the inputs are few enough for a short turn.
+  synchronized boolean isShort() {
+    return bytes <= SHORT_TURN_BYTES_MAX;
+  }
+
+  /// Moves the inputs of a short turn to `target`. It stops before one that may need the disk.
+  ///
+  /// @return whether inputs are left
+  synchronized boolean drainShortTo(List<Input> target) {
+    target.addAll(urgent);
+    urgent.clear();
+    long room = SHORT_TURN_BYTES_MAX;
+    while (!inputs.isEmpty() && isRoutine(inputs.getFirst()) && size(inputs.getFirst()) <= room) {
+      Input input = inputs.removeFirst();
+      bytes -= size(input);
+      room -= size(input);
+      target.add(input);
+    }
+    return !inputs.isEmpty();
+  }
+
+  /// Whether the input is one of a healthy cluster's steady work.
+  private static boolean isRoutine(Input input) {
+    if (!(input instanceof Input.Received(Message message, _, _))) {
+      return input instanceof Input.Propose
+          || input instanceof Input.Read
+          || input instanceof Input.Synced;
+    }
+    return message instanceof Message.AppendEntries
+        || message instanceof Message.AppendAccepted
+        || message instanceof Message.RequestReadIndex
+        || message instanceof Message.ReadIndexReply;
   }
 
   /// Moves inputs to `target`, urgent ones first: at most `limit` inputs and a few megabytes.

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node as the service layer uses it. [RunningNode] or the simulator takes its turns.
@@ -42,6 +43,7 @@ public class Node {
   /// @param hasLeases whether it answers lease reads
   /// @param offer adds an input to the inbox if there is room
   /// @param put adds an input in any case
+  /// @param blockedFor see [Node#blockedFor]
   public record Parts(
       NodeLoop loop,
       SessionMachine sessions,
@@ -50,7 +52,8 @@ public class Node {
       Duration tick,
       boolean hasLeases,
       Predicate<Input> offer,
-      Consumer<Input> put) {}
+      Consumer<Input> put,
+      Supplier<Duration> blockedFor) {}
 
   public final PendingRequests pending = new PendingRequests();
   private final NodeCounters counters = new NodeCounters();
@@ -99,6 +102,16 @@ public class Node {
   ///
   /// @param timeout after this time, a query is unavailable, and any other outcome is unknown
   public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
+    request(request, timeout, Cancellation.NEVER, done);
+  }
+
+  /// The same for a client that may give up. The request is dropped if that happens before its
+  /// turn.
+  public void request(
+      NodeRequest request,
+      Duration timeout,
+      Cancellation cancellation,
+      Consumer<? super Answer> done) {
     Parts started = parts;
     if (started == null) {
       done.accept(new Answer.Unavailable("the node is starting"));
@@ -118,7 +131,7 @@ public class Node {
       counters.reads.increment();
     }
     long ticks = Math.max(1, timeout.toNanos() / started.tick.toNanos());
-    Input.Request input = pending.open(request, ticks, counted);
+    Input.Request input = pending.open(request, ticks, cancellation, counted);
     if (halted.get() != null) {
       pending.settle(input.ticket(), new Answer.Unavailable("the node has stopped"));
     } else if (!offer(input)) {
@@ -127,9 +140,10 @@ public class Node {
     }
   }
 
-  public CompletableFuture<Answer> request(NodeRequest request, Duration timeout) {
+  public CompletableFuture<Answer> request(
+      NodeRequest request, Duration timeout, Cancellation cancellation) {
     CompletableFuture<Answer> answer = new CompletableFuture<>();
-    request(request, timeout, answer::complete);
+    request(request, timeout, cancellation, answer::complete);
     return answer;
   }
 
@@ -207,6 +221,13 @@ public class Node {
     var _ = met.whenComplete((_, _) -> conditions.remove(check));
     check.run();
     return met;
+  }
+
+  /// The time that the current turn or the current sync has taken so far. If it is long, the status
+  /// and the state of this node may be out of date.
+  public Duration blockedFor() {
+    Parts started = parts;
+    return started == null ? Duration.ZERO : started.blockedFor.get();
   }
 
   /// The clock by which this node counts time.

@@ -3,6 +3,7 @@ package io.raftctl.node;
 import io.raftctl.api.Latencies;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,7 +39,30 @@ public final class NodeCounters {
   /// lead.
   public volatile Map<NodeId, Long> lags = Map.of();
 
-  void synced(long nanos) {
+  /// The start of the current sync, or 0 if there is none.
+  private volatile long syncBegunNanos;
+
+  private final AtomicLong slowestRecentSyncNanos = new AtomicLong();
+
+  /// The time that the current sync has taken so far, with its write.
+  public Duration syncRunsFor() {
+    long begun = syncBegunNanos;
+    return Duration.ofNanos(begun == 0 ? 0 : System.nanoTime() - begun);
+  }
+
+  /// The longest sync that has ended since the last call.
+  public Duration takeSlowestSync() {
+    return Duration.ofNanos(slowestRecentSyncNanos.getAndSet(0));
+  }
+
+  void syncBegins() {
+    syncBegunNanos = System.nanoTime();
+  }
+
+  void synced() {
+    long nanos = System.nanoTime() - syncBegunNanos;
+    syncBegunNanos = 0;
+    slowestRecentSyncNanos.accumulateAndGet(nanos, Math::max);
     syncs.add(nanos);
     syncNanosMax.accumulateAndGet(nanos, Math::max);
   }

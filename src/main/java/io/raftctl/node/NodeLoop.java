@@ -65,7 +65,9 @@ public final class NodeLoop {
   /// @return true if the next turn has work to do even without input
   public boolean turn(List<Input> arrived) {
     List<Input> reserved = room.reserveFor(arrived, raft.configurationBytesMax());
-    List<Input> inputs = memory.filter(reserved, raft.leads(), this::refuse);
+    // This follows the reservation, which may wait for the disk.
+    List<Input> wanted = pending.withoutCancelled(reserved);
+    List<Input> inputs = memory.filter(wanted, raft.leads(), this::refuse);
     for (Input input : inputs) {
       // The core gets all inputs. The loop itself also needs these two kinds, and later
       // `SnapshotReceived`.

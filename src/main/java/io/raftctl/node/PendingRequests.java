@@ -30,7 +30,11 @@ public final class PendingRequests implements WaitingClients {
   /// quorum. The limit leaves the loop time for its other work, however many requests wait.
   static final int PER_TICK = 4096;
 
-  private record Request(Consumer<? super Answer> done, @Nullable Query query, long lastTick) {}
+  private record Request(
+      Consumer<? super Answer> done,
+      @Nullable Query query,
+      long lastTick,
+      Cancellation cancellation) {}
 
   /// A proposal of this node and its entry. `older` is a proposal at the same index from an earlier
   /// term of this node.
@@ -74,8 +78,15 @@ public final class PendingRequests implements WaitingClients {
   /// @param ticks its time limit
   /// @return the input for the loop
   public Input.Request open(NodeRequest request, long ticks, Consumer<? super Answer> done) {
+    return open(request, ticks, Cancellation.NEVER, done);
+  }
+
+  Input.Request open(
+      NodeRequest request, long ticks, Cancellation cancellation, Consumer<? super Answer> done) {
     long ticket = lastTicket.incrementAndGet();
-    requests.put(ticket, new Request(done, request instanceof Query it ? it : null, tick + ticks));
+    requests.put(
+        ticket,
+        new Request(done, request instanceof Query it ? it : null, tick + ticks, cancellation));
     return switch (request) {
       case NodeRequest.Submit it -> new Input.Propose(ticket, CommandEnvelope.encode(it.command()));
       case NodeRequest.Transfer it -> new Input.Transfer(ticket, it.target());
@@ -84,6 +95,24 @@ public final class PendingRequests implements WaitingClients {
       case NodeRequest.Read it -> new Input.Read(ticket, it.consistency());
       case Query _ -> new Input.Read(ticket, Consistency.LINEARIZABLE);
     };
+  }
+
+  /// The inputs without the requests whose clients have given up. These are answered.
+  List<Input> withoutCancelled(List<Input> inputs) {
+    List<Input> kept = new ArrayList<>(inputs.size());
+    for (Input input : inputs) {
+      if (input instanceof Input.Request request && isCancelled(request.ticket())) {
+        settle(request.ticket(), new Answer.Unavailable("the client has cancelled the request"));
+      } else {
+        kept.add(input);
+      }
+    }
+    return kept;
+  }
+
+  private boolean isCancelled(long ticket) {
+    Request request = requests.get(ticket);
+    return request != null && request.cancellation.isCancelled();
   }
 
   /// The number of requests without an outcome.

@@ -41,13 +41,14 @@ public final class RunningNode implements AutoCloseable {
   private static final long INBOX_BYTES_MAX =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
-  /// A turn with more bytes of inputs is worth a switch to another thread.
-  private static final long SHORT_TURN_BYTES_MAX = 64 << 10;
+  /// More than the entries of a short turn take on the disk.
+  private static final long SHORT_TURN_DISK_BYTES = 4 * Inbox.SHORT_TURN_BYTES_MAX;
 
   private static final long LAG_INTERVAL_NANOS = 200_000_000;
 
   private final Inbox inbox;
   private final Node node;
+  private final DeferredLog log;
   private final NodeStorage storage;
   private final NodeListener listener;
   private final StatusNotices notices;
@@ -71,15 +72,21 @@ public final class RunningNode implements AutoCloseable {
   private final TurnThreads threads;
   private final Node.Parts parts;
 
-  /// Prepares a node with the state that `storage` recovers.
+  /// The start of the current turn, or 0 if there is none.
+  private volatile long turnBegunNanos;
+
+  /// Whether the core may have to read entries from the disk in the next turn.
+  private volatile boolean mayReadLog = true;
+
+  /// Prepares a node with the state that `stored` recovers.
   ///
-  /// @param storage closed with the node
+  /// @param stored closed with the node
   /// @param machine closed with the node
   /// @param tick the unit of the times in `config`, by the node's clock
   public RunningNode(
       Node node,
       RaftConfig config,
-      NodeStorage storage,
+      NodeStorage stored,
       Transport transport,
       StateMachine machine,
       Duration tick,
@@ -90,7 +97,8 @@ public final class RunningNode implements AutoCloseable {
     this.threads = new TurnThreads("raft-" + config.id(), new Turns(), transport.socketThread());
     this.inbox = new Inbox(INBOX_BYTES_MAX, threads::arrived);
     this.node = node;
-    this.storage = storage;
+    this.log = new DeferredLog(stored.log());
+    this.storage = new NodeStorage(log, stored.snapshots(), stored.snapshotBytes());
     this.listener = listener;
     this.clock = node.clock();
     PendingRequests pending = node.pending;
@@ -155,7 +163,16 @@ public final class RunningNode implements AutoCloseable {
     this.notices = new StatusNotices(listener, listener.log(), node.counters());
     boolean hasLeases = config.features().checkQuorum();
     this.parts =
-        new Node.Parts(loop, sessions, machine, store, tick, hasLeases, inbox::offer, inbox::put);
+        new Node.Parts(
+            loop,
+            sessions,
+            machine,
+            store,
+            tick,
+            hasLeases,
+            inbox::offer,
+            inbox::put,
+            this::blockedFor);
   }
 
   private static ExecutorService background(String name) {
@@ -225,17 +242,18 @@ public final class RunningNode implements AutoCloseable {
     private boolean hasMore;
     private long sampledNanos = System.nanoTime();
 
-    /// A turn may have to wait for a slow disk, and the node must answer clients meanwhile.
+    /// A turn that uses the disk may block, and the node must answer clients meanwhile.
     @Override
     public boolean isNextShort() {
-      return inbox.bytes() <= SHORT_TURN_BYTES_MAX && !syncThread.isSlow();
+      return inbox.isShort() && !mayReadLog && log.takesAtOnce(SHORT_TURN_DISK_BYTES);
     }
 
     @Override
-    public long take(boolean isForced) {
+    public long take(boolean isForced, boolean isShort) {
       try {
         ticks = ticks == null ? new Ticks(tickNanos, clock.nanos()) : ticks;
-        boolean hasInputLeft = inbox.drainTo(arrived, TURN_LIMIT);
+        boolean hasInputLeft =
+            isShort ? inbox.drainShortTo(arrived) : inbox.drainTo(arrived, TURN_LIMIT);
         long now = clock.nanos();
         distances.merge(transport.roundTrips(), now, inputs);
         ticks.merge(arrived, loop.raft().ticksToSpare(), now, inputs);
@@ -255,7 +273,10 @@ public final class RunningNode implements AutoCloseable {
     private void turn() {
       listener.arrived(arrived);
       long begunNanos = System.nanoTime();
+      turnBegunNanos = begunNanos;
       hasMore = loop.turn(inputs);
+      turnBegunNanos = 0;
+      mayReadLog = loop.raft().mayReadLog();
       node.counters().turns.add(System.nanoTime() - begunNanos);
       if (begunNanos - sampledNanos > LAG_INTERVAL_NANOS) {
         sampledNanos = begunNanos;
@@ -268,6 +289,13 @@ public final class RunningNode implements AutoCloseable {
       node.turned(takeStatus(), true);
       notices.notice(before, node.status());
     }
+  }
+
+  private Duration blockedFor() {
+    long begun = turnBegunNanos;
+    return Duration.ofNanos(
+        Math.max(
+            begun == 0 ? 0 : System.nanoTime() - begun, node.counters().syncRunsFor().toNanos()));
   }
 
   private void halt(Throwable cause) {

@@ -7,7 +7,6 @@ import java.util.function.LongConsumer;
 /// Syncs the store on a thread of its own, so that heartbeats and messages do not wait for the
 /// disk. Turns that end during a sync share the next one (group commit).
 final class SyncThread implements Syncer {
-  private static final long SLOW_NANOS = 50_000_000;
 
   private final LogStore store;
   private final LongConsumer synced;
@@ -18,11 +17,6 @@ final class SyncThread implements Syncer {
   // Guarded by this object.
   private long requestedTurn;
   private boolean closed;
-
-  /// The start of the current sync, or 0 if there is none.
-  private volatile long begunNanos;
-
-  private volatile boolean wasSlow;
 
   /// @param synced called with the last turn whose writes are all durable
   /// @param failed called with the error that ended the thread
@@ -41,12 +35,6 @@ final class SyncThread implements Syncer {
 
   void start() {
     thread.start();
-  }
-
-  /// Whether the last sync took long, or the current one does.
-  boolean isSlow() {
-    long begun = begunNanos;
-    return wasSlow || (begun != 0 && System.nanoTime() - begun > SLOW_NANOS);
   }
 
   @Override
@@ -68,12 +56,9 @@ final class SyncThread implements Syncer {
   private void run() {
     try {
       for (long turn = awaitRequest(0); turn > 0; turn = awaitRequest(turn)) {
-        begunNanos = System.nanoTime();
+        counters.syncBegins();
         store.sync();
-        long nanos = System.nanoTime() - begunNanos;
-        wasSlow = nanos > SLOW_NANOS;
-        begunNanos = 0;
-        counters.synced(nanos);
+        counters.synced();
         synced.accept(turn);
       }
     } catch (InterruptedException e) {

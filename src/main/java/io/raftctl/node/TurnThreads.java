@@ -11,18 +11,19 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The thread that serves the sockets takes short turns itself. Their inputs and outputs pass
 /// through it anyway, and two switches between threads would cost more than such a turn. A thread
-/// of this class takes the others: long turns, those that a timer causes, and those after which
-/// work is left. So a busy node uses two processors.
+/// of this class takes the others: long turns, those that may use the disk, those that a timer
+/// causes, and those after which work is left. So a busy node uses two processors.
 final class TurnThreads {
   interface Turns {
-    /// Whether the next turn is likely to be short.
+    /// Whether the next turn is short, and certainly does not use the disk.
     boolean isNextShort();
 
     /// Takes a turn, and throws nothing.
     ///
     /// @param isForced whether a turn is needed even without any input
+    /// @param isShort whether the turn must leave long inputs to the next one
     /// @return the time by `System.nanoTime` at which the next turn is due if no input arrives
-    long take(boolean isForced);
+    long take(boolean isForced, boolean isShort);
   }
 
   private final Turns turns;
@@ -69,11 +70,16 @@ final class TurnThreads {
 
   private void takeIfShort() {
     isAnnounced.set(false);
-    if (!isStarted || !turns.isNextShort() || !turning.tryLock()) {
+    if (!isStarted || !turning.tryLock()) {
       wake();
       return;
     }
-    takeAndUnlock(false);
+    if (!turns.isNextShort()) {
+      turning.unlock();
+      wake();
+      return;
+    }
+    takeAndUnlock(false, true);
     if (dueNanos - plannedNanos < 0) {
       LockSupport.unpark(thread);
     }
@@ -87,7 +93,7 @@ final class TurnThreads {
       boolean isForced = isWanted.getAndSet(false);
       if (isForced || left <= 0) {
         turning.lock();
-        takeAndUnlock(isForced);
+        takeAndUnlock(isForced, false);
         // The lock may have consumed the signal of a wake, so the loop checks before it waits.
       } else if (due == dueNanos) {
         LockSupport.parkNanos(left);
@@ -95,10 +101,10 @@ final class TurnThreads {
     }
   }
 
-  private void takeAndUnlock(boolean isForced) {
+  private void takeAndUnlock(boolean isForced, boolean isShort) {
     try {
       if (!isStopped) {
-        dueNanos = turns.take(isForced);
+        dueNanos = turns.take(isForced, isShort);
       }
     } finally {
       turning.unlock();
@@ -115,6 +121,6 @@ final class TurnThreads {
   void join() throws InterruptedException {
     thread.join();
     turning.lock();
-    takeAndUnlock(false); // It takes no turn any more.
+    takeAndUnlock(false, false); // It takes no turn any more.
   }
 }

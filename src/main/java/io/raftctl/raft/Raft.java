@@ -522,4 +522,9 @@ public final class Raft {
   public long nextIndex(NodeId peer) {
     return Objects.requireNonNull(((Role.Leader) state.role).peers.get(peer)).nextIndex();
   }
+
+  /// Whether the next step may read entries that are not in memory, even for the usual inputs.
+  public boolean mayReadLog() {
+    return state.log.isDamaged() || !state.log.isCachedFrom(firstNeeded());
+  }
 }

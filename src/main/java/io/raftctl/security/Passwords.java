@@ -11,7 +11,9 @@ public final class Passwords {
   /// Bcrypt would ignore the rest of a longer password.
   public static final int BYTES_MAX = 72;
 
-  private static final int COST = 10;
+  /// Each step of the cost doubles the time.
+  public static final int COST_DEFAULT = 10;
+
   private static final int SALT_BYTES = 16;
   private static final Pattern HASH =
       Pattern.compile("\\$2[aby]\\$(0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}");
@@ -19,7 +21,7 @@ public final class Passwords {
   private Passwords() {}
 
   /// @throws IllegalArgumentException if the password is too long
-  public static String hash(String password) {
+  public static String hash(String password, int cost) {
     byte[] bytes = password.getBytes(UTF_8);
     if (bytes.length > BYTES_MAX) {
       throw new IllegalArgumentException(
@@ -27,7 +29,7 @@ public final class Passwords {
     }
     byte[] salt = new byte[SALT_BYTES];
     new SecureRandom().nextBytes(salt);
-    return OpenBSDBCrypt.generate("2a", bytes, salt, COST);
+    return OpenBSDBCrypt.generate("2a", bytes, salt, cost);
   }
 
   public static boolean isHash(String text) {

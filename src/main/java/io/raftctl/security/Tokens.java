@@ -35,6 +35,11 @@ public final class Tokens {
     return SHAPE.matcher(text).matches();
   }
 
+  /// Whether the text is meant as a token, even if it is cut short or mistyped.
+  public static boolean beginsLikeToken(String text) {
+    return text.startsWith(BEGINNING);
+  }
+
   /// The SHA-256 of a token, in hexadecimal digits. The cluster knows only this.
   public static String hash(String token) {
     return HexFormat.of().formatHex(sha256().digest(token.getBytes(UTF_8)));

@@ -8,9 +8,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
 import io.raftctl.server.connection.Connections;
-import io.raftctl.server.connection.GrpcCalls;
 import io.raftctl.server.connection.GrpcMethods;
 import io.raftctl.server.connection.GuardedService;
+import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.http.PortSniffer;
 import io.raftctl.server.http.PortTls;
 import io.raftctl.server.http.Routes;
@@ -22,10 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A port for clients, and perhaps for other nodes. It takes gRPC, and JSON over HTTP/1.1.
+/// A port for clients, and perhaps for other nodes. It takes gRPC, and the HTTP routes over
+/// HTTP/1.1 and HTTP/2.
 record ClientPort(Server server, PortSniffer connections) implements AutoCloseable {
-  /// Some clients of etcd have a call for each of their watches.
-  private static final int CALLS_PER_CONNECTION_MAX = 16_384;
 
   private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(10);
 
@@ -38,13 +37,15 @@ record ClientPort(Server server, PortSniffer connections) implements AutoCloseab
       List<ServerServiceDefinition> offered,
       Connections all,
       IoThread io,
-      PortTls tls)
+      PortTls tls,
+      GrpcOptions options)
       throws IOException {
 
     PortSniffer connections =
         new PortSniffer(routes, tls, all, GrpcMethods.of(offered), HANDSHAKE_MAX);
     Server server =
-        NettyServerBuilder.forAddress(Channels.resolve(address))
+        connections
+            .install(NettyServerBuilder.forAddress(Channels.resolve(address)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
@@ -54,17 +55,13 @@ record ClientPort(Server server, PortSniffer connections) implements AutoCloseab
                 ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
             .directExecutor() // No service blocks.
-            .protocolNegotiator(connections)
             .handshakeTimeout(HANDSHAKE_MAX.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)
-            .flowControlWindow(GrpcCalls.windowBytes(all))
-            .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+            .maxConcurrentCallsPerConnection(options.streamsMax())
             .maxConnectionIdle(10, TimeUnit.MINUTES)
-            .keepAliveTime(
-                30,
-                TimeUnit.SECONDS) // Finds clients that vanished without closing their connection.
-            .keepAliveTimeout(10, TimeUnit.SECONDS)
-            .permitKeepAliveTime(5, TimeUnit.SECONDS)
+            .keepAliveTime(options.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
+            .keepAliveTimeout(options.pingTimeout().toNanos(), TimeUnit.NANOSECONDS)
+            .permitKeepAliveTime(options.clientPingIntervalMin().toNanos(), TimeUnit.NANOSECONDS)
             .permitKeepAliveWithoutCalls(true)
             .intercept(new ShownCertificate())
             .addServices(offered.stream().map(GuardedService::of).toList())

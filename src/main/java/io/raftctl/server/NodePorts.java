@@ -6,8 +6,9 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeLog;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.TlsVersion;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.server.connection.Connections;
+import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.server.http.HttpPort;
 import io.raftctl.server.http.PortTls;
@@ -48,6 +49,7 @@ record NodePorts(
             needsCredentials,
             !settings.etcd().isOfEtcdCommand(),
             settings.etcd().certificatesNameUsers(),
+            settings.etcd().isOfEtcdCommand(),
             this::isOfNode));
   }
 
@@ -109,7 +111,13 @@ record NodePorts(
       List<ServerServiceDefinition> grpc = routes.services().grpc(allowed, peers);
       ClientPort port =
           ClientPort.bind(
-              address, routes.forClients(allowed, peers != null), grpc, connections, io, tls);
+              address,
+              routes.forClients(allowed, peers != null),
+              grpc,
+              connections,
+              io,
+              tls,
+              peers == null ? settings.etcd().api().grpc() : GrpcOptions.DEFAULT);
       taken.accept(port::close);
       return address.withPort(port.port());
     } catch (IOException e) {
@@ -146,7 +154,8 @@ record NodePorts(
     boolean namesUsers = settings.etcd().certificatesNameUsers();
     return new AccessControl(
         routes.services().identities,
-        AccessControl.Port.forClients(needsCertificate(port), namesUsers));
+        AccessControl.Port.forClients(
+            needsCertificate(port), namesUsers, settings.etcd().isOfEtcdCommand()));
   }
 
   /// Whether each client of a port needs a certificate or a token. If the port also serves plain
@@ -161,10 +170,10 @@ record NodePorts(
     if (identity == null) {
       return PortTls.none(log::warn);
     }
-    TlsVersion lowest =
-        port.stream().map(Listener::lowest).max(TlsVersion::compareTo).orElseThrow();
+    TlsProtocols protocols =
+        port.stream().filter(url -> url.identity() != null).findFirst().orElseThrow().protocols();
     boolean alsoPlain = port.stream().anyMatch(url -> url.identity() == null);
-    return PortTls.of(identity, needsCertificate(port), lowest, alsoPlain, log::warn);
+    return PortTls.of(identity, needsCertificate(port), protocols, alsoPlain, log::warn);
   }
 
   /// @param refusals takes a line when a connection is refused, at a limited rate
@@ -174,7 +183,8 @@ record NodePorts(
       return PortTls.none(refusals);
     }
     boolean alsoPlain = wanted.mode() != NodeTls.Mode.REQUIRE;
-    return PortTls.of(wanted.identity(), true, wanted.lowest(), alsoPlain, refusals);
+    return PortTls.of(
+        wanted.identity(), true, TlsProtocols.from(wanted.lowest()), alsoPlain, refusals);
   }
 
   /// The name of an option of `raftctl node` or of `raftctl etcd`, whichever has started this node.

@@ -4,6 +4,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeListener;
 import io.raftctl.node.NodeLoop;
@@ -44,6 +45,7 @@ import io.raftctl.transport.grpc.GrpcTransport;
 import io.raftctl.transport.grpc.IoThread;
 import io.raftctl.transport.grpc.MessageDelay;
 import io.raftctl.transport.grpc.PeerService;
+import io.raftctl.transport.grpc.bypass.Bypass;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -147,6 +149,9 @@ public final class NodeServer implements AutoCloseable {
     settings.check();
     new ReadyFile(settings.readyFile()).check();
     LibraryLogging.redirect(log::warn);
+    if (!Bypass.IS_ON) {
+      log.accept(Bypass.VARIABLE + "=off: all messages pass through grpc-java");
+    }
     NodeServer server = new NodeServer(settings, node, machine, pages, log);
     try {
       server.open(starter, faults);
@@ -216,6 +221,8 @@ public final class NodeServer implements AutoCloseable {
     taken.push(accessCopy::close);
     starter.start(transport, listener(transport, feed), taken::push);
     noticeLeader();
+    new SlowDiskLog(node.counters(), settings.data(), settings.electionTimeout(), log::warn)
+        .start(io);
     if (packets != null) {
       releasePackets(packets);
       taken.push(() -> releasePackets(packets));
@@ -433,7 +440,8 @@ public final class NodeServer implements AutoCloseable {
       return;
     }
     Duration limit = HAND_OVER_MAX.plus(settings.messageDelay().multipliedBy(4));
-    CompletableFuture<Answer> over = node.request(new NodeRequest.Transfer(null), limit);
+    CompletableFuture<Answer> over =
+        node.request(new NodeRequest.Transfer(null), limit, Cancellation.NEVER);
     CompletableFuture.anyOf(over, halted).join();
     if (over.getNow(null) instanceof Answer.Done done) {
       log.accept("handed over to " + done.reply().text());

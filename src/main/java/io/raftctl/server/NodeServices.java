@@ -120,7 +120,9 @@ public final class NodeServices implements AutoCloseable {
         new StoreUpkeep.Limits(settings.historyBytes(), Runtime.getRuntime().maxMemory()),
         log::warn);
     etcdMethods.addAll(new KvMethods(store, ids, settings.requestBytesMax()).all());
-    UserService users = new UserService(commands, admin, leader, identities.logins(), log);
+    UserService users =
+        new UserService(
+            commands, admin, leader, identities.logins(), settings.api().passwordCost(), log);
     users.start();
     etcdMethods.addAll(new AuthMethods(users, store, link, ids).all());
     etcdMethods.addAll(new LeaseMethods(store, ids).all());

@@ -7,6 +7,7 @@ import static io.raftctl.security.ClientRole.READ;
 import static io.raftctl.security.ClientRole.WRITE;
 import static io.raftctl.server.http.HttpProblems.line;
 import static io.raftctl.server.http.RouteResponse.ok;
+import static io.raftctl.server.routes.Route.Trait.CROSS_ORIGIN;
 import static io.raftctl.server.routes.Route.Trait.SHOWS_ALL_KEYS;
 import static io.raftctl.server.routes.Route.Trait.STORE;
 import static io.raftctl.server.routes.Route.Trait.TEXT;
@@ -25,6 +26,7 @@ import io.raftctl.server.http.Routes;
 import io.raftctl.server.metrics.NodeMetrics;
 import io.raftctl.server.routes.AdminRoutes;
 import io.raftctl.server.routes.CommandRoutes;
+import io.raftctl.server.routes.CrossOrigin;
 import io.raftctl.server.routes.KeyRoutes;
 import io.raftctl.server.routes.LivePage;
 import io.raftctl.server.routes.Login;
@@ -84,12 +86,16 @@ record RouteTable(
               blocking("GET /kv/*", READ, keys::get).takes("prefix", "watch", "from").with(STORE),
               blocking("PUT /kv/*", WRITE, keys::put).takes("lease").with(STORE),
               blocking("DELETE /kv/*", WRITE, keys::delete).takes("prefix").with(STORE),
-              // The method behind a path of the gateway checks the user and the role.
-              Route.of("* /v3/*", READ, gateway::answer).takesAny().with(WITHOUT_USER),
-              Route.of("* /v3beta/*", READ, gateway::answer).takesAny().with(WITHOUT_USER),
               quick("GET /version", READ, () -> RouteResponse.json(200, version))
                   .takesAny()
-                  .with(WITHOUT_USER)));
+                  .with(WITHOUT_USER, CROSS_ORIGIN)));
+      if (servesMembers || settings.api().hasGateway()) {
+        for (String pattern : List.of("* /v3/*", "* /v3beta/*")) {
+          // The method behind a path of the gateway checks the user and the role.
+          table.add(
+              Route.of(pattern, READ, gateway::answer).takesAny().with(WITHOUT_USER, CROSS_ORIGIN));
+        }
+      }
     }
     table.add(unknown());
     return router(table, access);
@@ -141,7 +147,8 @@ record RouteTable(
     }
     HealthProbe probe = new HealthProbe(served, store, services.admin);
     List<Route> table = new ArrayList<>(List.of(metrics));
-    table.add(Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER));
+    table.add(
+        Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER, CROSS_ORIGIN));
     for (String path : List.of("/livez", "/livez/*", "/readyz", "/readyz/*")) {
       table.add(blocking("* " + path, READ, probe::checks).takesAny().with(TEXT, WITHOUT_USER));
     }
@@ -184,7 +191,13 @@ record RouteTable(
 
   private Routes router(List<Route> table, AccessControl access) {
     int commandBytesMax = services.commands.admission().commandBytesMax();
-    return new Router(table, access, served::hosts, services.reports, commandBytesMax);
+    return new Router(
+        table,
+        access,
+        served::hosts,
+        services.reports,
+        commandBytesMax,
+        new CrossOrigin(settings.api().origins()));
   }
 
   /// A route for which GET and POST have the same effect, so that `curl http://HOST:9090/block`

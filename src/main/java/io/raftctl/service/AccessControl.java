@@ -4,6 +4,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
+import io.raftctl.security.Tokens;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +22,19 @@ public record AccessControl(Identities identities, Port port) {
   /// @param needsCredentials whether each client needs a certificate or a token
   /// @param takesPasswords whether a login is enough for that
   /// @param namesUsers whether the common name of a certificate counts as a user
+  /// @param ignoresForeignTokens whether a bearer token that is not raftctl's counts as the login
+  ///   of another server, as in etcd. A gateway in front of the node may have sent its own
   /// @param isOfNode whether a certificate stands for a node here, and not for a user
   public record Port(
       boolean needsCredentials,
       boolean takesPasswords,
       boolean namesUsers,
+      boolean ignoresForeignTokens,
       Predicate<CertifiedName> isOfNode) {
     /// A port for clients only. As in etcd, a password does not replace a certificate.
-    public static Port forClients(boolean needsCertificate, boolean namesUsers) {
-      return new Port(needsCertificate, false, namesUsers, _ -> false);
+    public static Port forClients(
+        boolean needsCertificate, boolean namesUsers, boolean ignoresForeignTokens) {
+      return new Port(needsCertificate, false, namesUsers, ignoresForeignTokens, _ -> false);
     }
   }
 
@@ -38,6 +43,21 @@ public record AccessControl(Identities identities, Port port) {
   public Caller admit(Credentials client, ClientRole needed, Entrance entrance) {
     Permissions granted = check(client, needed);
     return new Caller(entrance, granted, proof(client, needed, granted));
+  }
+
+  /// Admits a request whose answer may contain any key or command. [Caller#current] fails once the
+  /// client may no longer read all keys.
+  public Caller admitToAllKeys(Credentials client, ClientRole needed, Entrance entrance) {
+    Caller admitted = admit(client, needed, entrance);
+    admitted.requireAllKeys();
+    return new Caller(
+        entrance,
+        admitted.permissions(),
+        use -> {
+          Permissions now = admitted.proof().permissions(use);
+          new Caller(entrance, now).requireAllKeys();
+          return now;
+        });
   }
 
   /// Admits a stream of watches or renewals. As in etcd, it opens even without a valid user, and
@@ -84,7 +104,7 @@ public record AccessControl(Identities identities, Port port) {
   public Caller admitWithoutUser(Credentials client, Entrance entrance) {
     Proof proof =
         _ -> {
-          if (client.hasAccessToken()) {
+          if (hasAccessToken(client)) {
             var _ = permissions(client, Permissions.NONE);
           } else if (!port.takesPasswords || !identities.users().isEnabled()) {
             requireCertificate(client);
@@ -108,7 +128,7 @@ public record AccessControl(Identities identities, Port port) {
   private Permissions permissions(Credentials client, @Nullable Permissions admitted) {
     boolean hasAuth = identities.users().isEnabled();
     String token = client.token();
-    if (token != null && client.hasAccessToken()) {
+    if (token != null && hasAccessToken(client)) {
       try {
         return identities.ofToken(token, client.isPrivate());
       } catch (RequestException refusal) {
@@ -127,6 +147,13 @@ public record AccessControl(Identities identities, Port port) {
     Permissions own = withAuth(client.certificate(), token, admitted);
     String user = client.onBehalfOf();
     return user != null && own.equals(Permissions.NODE) ? identities.ofUser(user) : own;
+  }
+
+  private boolean hasAccessToken(Credentials client) {
+    String token = client.token();
+    return token != null
+        && client.hasAccessToken()
+        && (!port.ignoresForeignTokens || Tokens.beginsLikeToken(token));
   }
 
   private Permissions withoutAuth(Credentials client) {

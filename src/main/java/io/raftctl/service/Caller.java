@@ -3,6 +3,7 @@ package io.raftctl.service;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
+import io.raftctl.node.Cancellation;
 import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
 /// @param memory the part of the node's budget that the request may use
+/// @param cancellation whether the client has given up
 public record Caller(
     Entrance entrance,
     Permissions permissions,
@@ -27,7 +29,8 @@ public record Caller(
     Consumer<RequestException> denials,
     @Nullable RequestId writeId,
     Duration timeout,
-    RequestMemory memory) {
+    RequestMemory memory,
+    Cancellation cancellation) {
   /// The node itself.
   public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.NODE);
 
@@ -37,15 +40,28 @@ public record Caller(
   }
 
   Caller(Entrance entrance, Permissions permissions, Proof proof) {
-    this(entrance, permissions, proof, _ -> {}, null, entrance.timeout(), RequestMemory.UNLIMITED);
+    this(
+        entrance,
+        permissions,
+        proof,
+        _ -> {},
+        null,
+        entrance.timeout(),
+        RequestMemory.UNLIMITED,
+        Cancellation.NEVER);
   }
 
   public Caller withDenials(Consumer<RequestException> log) {
-    return new Caller(entrance, permissions, proof, log, writeId, timeout, memory);
+    return new Caller(entrance, permissions, proof, log, writeId, timeout, memory, cancellation);
   }
 
   public Caller withMemory(RequestMemory limited) {
-    return new Caller(entrance, permissions, proof, denials, writeId, timeout, limited);
+    return new Caller(
+        entrance, permissions, proof, denials, writeId, timeout, limited, cancellation);
+  }
+
+  public Caller withCancellation(Cancellation ofClient) {
+    return new Caller(entrance, permissions, proof, denials, writeId, timeout, memory, ofClient);
   }
 
   /// A request calls this before it takes effect or shows keys, because its keys were compared with
@@ -77,7 +93,7 @@ public record Caller(
   }
 
   /// For a request whose answer may contain any key or command of the cluster.
-  public void requireAllKeys() {
+  void requireAllKeys() {
     if (permissions.isUser()) {
       requireRead(KeyRange.ALL);
     } else if (!permissions.readable().isAll()) {
@@ -125,11 +141,11 @@ public record Caller(
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(entrance, permissions, proof, denials, id, timeout, memory);
+    return new Caller(entrance, permissions, proof, denials, id, timeout, memory, cancellation);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(entrance, permissions, proof, denials, writeId, limit, memory);
+    return new Caller(entrance, permissions, proof, denials, writeId, limit, memory, cancellation);
   }
 
   /// This caller as a node that passes on the request of another client.
@@ -142,6 +158,6 @@ public record Caller(
   }
 
   private Caller with(Entrance way, Permissions granted, Proof later) {
-    return new Caller(way, granted, later, denials, writeId, timeout, memory);
+    return new Caller(way, granted, later, denials, writeId, timeout, memory, cancellation);
   }
 }

@@ -23,6 +23,7 @@ import io.raftctl.store.request.Request;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,17 @@ public record CommandService(
     return RequestHeader.first(id, node.status().commitIndex());
   }
 
+  /// Admits the next batch of a stream as a whole, so that a refusal ends the stream.
+  ///
+  /// @return the client with its current permissions
+  public Caller admitBatch(Caller stream, BooleanSupplier isReadOnly) {
+    Caller now = stream.current();
+    if (!now.permissions().allow(ClientRole.WRITE) && !isReadOnly.getAsBoolean()) {
+      now.permissions().require(ClientRole.WRITE);
+    }
+    return now;
+  }
+
   /// Submits a command for the state machine.
   ///
   /// @param header null if the client cannot repeat the command. No session remembers it then
@@ -57,7 +69,7 @@ public record CommandService(
     caller.permissions().require(ClientRole.WRITE);
     admission.admit(caller, command);
     admission.admitAttempt(caller, null);
-    propose(header, command, caller.timeout(), done);
+    propose(caller, header, command, caller.timeout(), done);
   }
 
   /// Submits a write of the store that has passed [Admission#admit].
@@ -68,10 +80,11 @@ public record CommandService(
     admission.admitAttempt(caller, request);
     RequestId id = caller.writeId();
     if (id == null) {
-      propose(null, command, timeout, done);
+      propose(caller, null, command, timeout, done);
       return;
     }
     propose(
+        caller,
         firstTry(id),
         command,
         timeout,
@@ -89,18 +102,22 @@ public record CommandService(
     admission.admitAttempt(caller, null);
     RequestId id = Objects.requireNonNullElseGet(caller.writeId(), this::newId);
     SessionCommand command = new SessionCommand.ChangeAccess(firstTry(id), change);
-    node.request(new NodeRequest.Submit(command), caller.timeout(), done);
+    node.request(new NodeRequest.Submit(command), caller.timeout(), caller.cancellation(), done);
   }
 
   private void propose(
-      @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
+      Caller caller,
+      @Nullable RequestHeader header,
+      byte[] command,
+      Duration timeout,
+      Consumer<Answer> done) {
     KeyValueStore store = admission.store();
     if (header == null
         || store == null
         || !(lacksQuota(store, command) || hasAlarm(store, command))) {
-      proposeWithinQuota(header, command, timeout, done);
+      proposeWithinQuota(caller, header, command, timeout, done);
     } else {
-      Runnable proposal = () -> proposeWithinQuota(header, command, timeout, done);
+      Runnable proposal = () -> proposeWithinQuota(caller, header, command, timeout, done);
       unlessApplied(header.id(), header.since(), timeout, done, proposal);
     }
   }
@@ -127,7 +144,11 @@ public record CommandService(
   }
 
   private void proposeWithinQuota(
-      @Nullable RequestHeader header, byte[] command, Duration timeout, Consumer<Answer> done) {
+      Caller caller,
+      @Nullable RequestHeader header,
+      byte[] command,
+      Duration timeout,
+      Consumer<Answer> done) {
     KeyValueStore store = admission.store();
     // At the quota itself, the node refuses the command and raises its alarm.
     boolean exceeds =
@@ -144,7 +165,7 @@ public record CommandService(
           header == null
               ? new SessionCommand.Plain(newId(), command)
               : new SessionCommand.Once(header, command);
-      node.request(new NodeRequest.Submit(proposed), timeout, done);
+      node.request(new NodeRequest.Submit(proposed), timeout, caller.cancellation(), done);
     }
   }
 
@@ -209,7 +230,7 @@ public record CommandService(
         cancels
             ? new NodeRequest.Submit(new SessionCommand.Cancel(id, since))
             : new NodeRequest.StateOf(id, since);
-    return node.request(request, caller.timeout())
+    return node.request(request, caller.timeout(), caller.cancellation())
         .thenApply(
             answer -> {
               if (!(answer instanceof Answer.Known known)) {

@@ -5,6 +5,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.Refusal;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// this node does not lead. Any thread may call.
 ///
 /// A request is repeated if it has certainly had no effect, or if it may safely arrive twice. So an
-/// election only delays clients.
+/// election only delays clients. No attempt begins once the client has given up
+/// ([io.raftctl.node.Cancellation]).
+///
+/// A write that another node has forwarded never waits here. Only that node knows whether the
+/// client is still there, so it does the retries.
 public final class LeaderForwarder {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -78,7 +83,7 @@ public final class LeaderForwarder {
   public <A> CompletableFuture<A> write(Caller caller, Local<A> local, Remote<A> remote) {
     Call<A> call = new Call<>(caller, true, local, remote);
     CompletableFuture<?> release = held;
-    if (release.isDone()) {
+    if (release.isDone() || call.isForwardedWrite()) {
       call.start();
     } else {
       call.hasWaited = true;
@@ -113,6 +118,12 @@ public final class LeaderForwarder {
     }
 
     void start() {
+      Cancellation cancellation = caller.cancellation();
+      if (hasWaited ? !cancellation.allowsRetry() : cancellation.isCancelled()) {
+        result.completeExceptionally(
+            isInDoubt ? new RequestException(Refusal.TIMED_OUT) : RequestException.dropped());
+        return;
+      }
       Duration left = left();
       if (hasWaited && !left.isPositive()) {
         timeOut();
@@ -141,6 +152,10 @@ public final class LeaderForwarder {
 
     private Duration left() {
       return Duration.ofNanos(Math.max(0, deadlineNanos - background.nanos()));
+    }
+
+    private boolean isForwardedWrite() {
+      return writes && caller.entrance() == Entrance.PASSED_ON;
     }
 
     private boolean isRepeatable() {
@@ -196,7 +211,7 @@ public final class LeaderForwarder {
           && problem != null
           && (problem.isDenial() || problem.refusal() == Refusal.OLD_PERMISSIONS)) {
         timeOut(); // The refusal would say that the write was not applied.
-      } else if (!mayTryAgain(failure)) {
+      } else if (isForwardedWrite() || !mayTryAgain(failure)) {
         result.completeExceptionally(failure);
       } else if (left().compareTo(PAUSE) > 0) {
         hasWaited = true;

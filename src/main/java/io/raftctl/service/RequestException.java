@@ -73,6 +73,12 @@ public final class RequestException extends RuntimeException {
     }
   }
 
+  /// The answer to a request that was dropped, because its client had given up.
+  public static RequestException dropped() {
+    return new RequestException(
+        ErrorCode.UNAVAILABLE, "the client has cancelled the request", "nothing was changed");
+  }
+
   /// A request that a browser may have sent for a page of another web site.
   public static RequestException foreignPage() {
     return new RequestException(

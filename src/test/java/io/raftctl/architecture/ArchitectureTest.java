@@ -93,6 +93,15 @@ class ArchitectureTest {
             "node.UsesProtobuf",
             "node.UsesGrpc",
             "node.UsesNetty"),
+        rule(
+            "only the bypass works below gRPC",
+            Rules::onlyTheBypassWorksBelowGrpc,
+            "server.BypassesGrpc.stream",
+            "server.BypassesGrpc.internal"),
+        rule(
+            "only the service decides about permissions",
+            Rules::onlyTheServiceDecidesAboutPermissions,
+            "server.ChecksAPermission"),
         rule("picocli stays in the commands", Rules::picocliStaysInTheCommands, "node.UsesPicocli"),
         rule("JLine stays in the REPL", Rules::jlineStaysInTheRepl, "client.UsesJline"),
         rule(

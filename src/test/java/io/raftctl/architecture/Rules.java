@@ -146,6 +146,40 @@ final class Rules {
         .because("the core, the disk and the commands must not depend on how a message is coded");
   }
 
+  ArchRule onlyTheBypassWorksBelowGrpc() {
+    return noClasses()
+        .that(resideInAPackage(root + ".."))
+        .and(not(resideInAPackage(root + ".transport.grpc.bypass")))
+        .should()
+        .dependOnClassesThat(
+            DescribedPredicate.describe("are below or inside grpc-java", Rules::isBelowGrpc))
+        .because("an update of these libraries must need the audit of one package only");
+  }
+
+  private static boolean isBelowGrpc(JavaClass type) {
+    String name = type.getName();
+    return name.startsWith("io.netty.handler.codec.http2.")
+        || name.startsWith("io.grpc.internal.")
+        || (name.startsWith("io.grpc.") && outermost(type).isAnnotatedWith("io.grpc.Internal"));
+  }
+
+  /// The server may ask who the client is, to name it to the leader and in the log.
+  ArchRule onlyTheServiceDecidesAboutPermissions() {
+    return noClasses()
+        .that(resideInAPackage(root + ".server.."))
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe("checks a permission", Rules::checksAPermission))
+        .because("one audit must find all such decisions, for all APIs");
+  }
+
+  private static boolean checksAPermission(JavaMethodCall call) {
+    return call.getTargetOwner()
+            .getName()
+            .matches("io.raftctl.service.(Caller|Permissions|admin.UserService)")
+        && call.getName().matches("require.*|allow|may.*|readable|writable|roles");
+  }
+
   ArchRule picocliStaysInTheCommands() {
     return onlyIn("picocli..", ".cli..");
   }

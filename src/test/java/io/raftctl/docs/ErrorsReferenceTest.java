@@ -18,7 +18,13 @@ class ErrorsReferenceTest {
             .toList();
     List<String> refusals =
         Stream.of(Refusal.values())
-            .map(it -> row(it.text(), it.status(), "`" + it.problem().code().text() + "`"))
+            .map(
+                it ->
+                    row(
+                        it.text(),
+                        it.status(),
+                        "`" + it.problem().code().text() + "`",
+                        "`" + it.word() + "`"))
             .toList();
 
     new ReferencePage("errors.md").table("code | HTTP", codes).table("text", refusals).check();

@@ -134,4 +134,18 @@ final class InboxTest {
     assertThat(inbox.drainTo(turn, 1)).isFalse();
     assertThat(turn).hasSize(2);
   }
+
+  @Test
+  void shortTurnStopsBeforeAnInputThatMayNeedTheDisk() {
+    Inbox waiting = new Inbox(1 << 20, () -> {});
+    Input routine = new Input.Synced(1);
+    waiting.put(routine);
+    waiting.put(new Input.SnapshotsHeld(List.of()));
+    waiting.put(routine);
+    List<Input> taken = new ArrayList<>();
+
+    assertThat(waiting.drainShortTo(taken)).isTrue();
+
+    assertThat(taken).containsExactly(routine);
+  }
 }

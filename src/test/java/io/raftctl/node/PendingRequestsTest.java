@@ -7,6 +7,7 @@ import io.raftctl.api.RequestId;
 import io.raftctl.raft.Effects;
 import io.raftctl.raft.Entry;
 import io.raftctl.raft.EntryId;
+import io.raftctl.raft.Input;
 import io.raftctl.raft.Input.Consistency;
 import io.raftctl.raft.NodeId;
 import io.raftctl.statemachine.Reply;
@@ -276,5 +277,19 @@ class PendingRequestsTest {
       case Answer.Indeterminate _ -> {}
       case Answer.Known known -> throw new AssertionError("nobody asked: " + known);
     }
+  }
+
+  @Test
+  void requestThatIsCancelledBeforeItsTurnIsDropped() {
+    PendingRequests requests = new PendingRequests();
+    List<Answer> outcomes = new ArrayList<>();
+    Cancellation client = new Cancellation();
+    Input dropped = requests.open(new NodeRequest.Transfer(null), 100, client, outcomes::add);
+    Input kept = requests.open(new NodeRequest.Transfer(null), 100, outcomes::add);
+
+    client.cancel();
+
+    assertThat(requests.withoutCancelled(List.of(dropped, kept))).containsExactly(kept);
+    assertThat(outcomes).singleElement().isInstanceOf(Answer.NotApplied.class);
   }
 }

@@ -10,6 +10,7 @@ import io.raftctl.raft.log.TermRuns;
 import io.raftctl.storage.LogStore;
 import io.raftctl.storage.WriteLimits;
 import io.raftctl.testing.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
@@ -25,8 +26,9 @@ class SyncThreadTest {
   private final SlowStore store = new SlowStore();
   private final Queue<Long> synced = new ConcurrentLinkedQueue<>();
   private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+  private final NodeCounters counters = new NodeCounters();
   private final SyncThread thread =
-      new SyncThread("sync", store, synced::add, failures::add, new NodeCounters());
+      new SyncThread("sync", store, synced::add, failures::add, counters);
 
   @AfterEach
   void stop() throws InterruptedException {
@@ -46,14 +48,19 @@ class SyncThreadTest {
   }
 
   @Test
-  void syncThatHangsCountsAsSlowAlsoAfterItsEnd() {
+  void timeOfASyncIsKnownWhileItHangsAndAfterItsEnd() {
+    Duration slow = Duration.ofMillis(50);
     thread.start();
-    assertThat(thread.isSlow()).isFalse();
+    assertThat(counters.syncRunsFor()).isZero();
+
     thread.request(1);
-    Await.until("the sync counts as slow", thread::isSlow);
+    Await.until("the sync has taken long", () -> counters.syncRunsFor().compareTo(slow) > 0);
     store.ends.release();
     Await.until("the turn is reported", () -> !synced.isEmpty());
-    assertThat(thread.isSlow()).isTrue();
+
+    assertThat(counters.syncRunsFor()).isZero();
+    assertThat(counters.takeSlowestSync()).isGreaterThan(slow);
+    assertThat(counters.takeSlowestSync()).isZero();
   }
 
   /// A sync may miss writes during it, so these wait for the next one.

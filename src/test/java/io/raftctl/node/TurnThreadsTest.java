@@ -33,7 +33,7 @@ class TurnThreadsTest implements TurnThreads.Turns {
   }
 
   @Override
-  public long take(boolean isForced) {
+  public long take(boolean isForced, boolean isShortTurn) {
     takers.add(Thread.currentThread());
     if (!Thread.currentThread().getName().equals(OWN)) {
       return System.nanoTime() + waitAfterShortTurn.toNanos();

@@ -1,6 +1,7 @@
 package io.raftctl.server;
 
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
@@ -124,7 +125,11 @@ public final class EchoNode extends Node implements AutoCloseable {
   }
 
   @Override
-  public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
+  public void request(
+      NodeRequest request,
+      Duration timeout,
+      Cancellation cancellation,
+      Consumer<? super Answer> done) {
     EntryId last = new EntryId(1, commitIndex());
     switch (request) {
       case NodeRequest.Submit(SessionCommand command) -> {

@@ -17,6 +17,7 @@ import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.server.etcd.ClientApiOptions;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.Listener;
 import io.raftctl.service.admin.MemberAttributes;
@@ -63,7 +64,8 @@ class ListenerTest {
         standard.progressInterval(),
         EtcdSettings.DEFAULT.loginLifetime(),
         true,
-        1);
+        1,
+        ClientApiOptions.DEFAULT);
   }
 
   private NodeServer start(EtcdSettings settings) {

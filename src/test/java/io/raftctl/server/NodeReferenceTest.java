@@ -9,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.raftctl.docs.ReferencePage;
 import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.Connections;
+import io.raftctl.server.etcd.ClientApiOptions;
 import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.server.etcd.OneNode;
 import io.raftctl.server.grpc.RpcMethod;
@@ -93,7 +94,8 @@ class NodeReferenceTest {
             usual.progressInterval(),
             usual.loginLifetime(),
             usual.certificatesNameUsers(),
-            usual.learnersMax());
+            usual.learnersMax(),
+            ClientApiOptions.DEFAULT);
     List<String> own = metrics(usual);
     List<String> others = metrics(ofEtcd);
     others.removeAll(own);

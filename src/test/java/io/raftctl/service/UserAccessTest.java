@@ -49,7 +49,7 @@ class UserAccessTest {
     return new AccessControl(
         identities,
         new AccessControl.Port(
-            needsCredentials, takesPasswords, true, name -> !name.nodes().isEmpty()));
+            needsCredentials, takesPasswords, true, false, name -> !name.nodes().isEmpty()));
   }
 
   private String token(String user) {
@@ -204,7 +204,7 @@ class UserAccessTest {
 
   @Test
   void certificateIsNoUserUnlessThePortAllowsIt() {
-    var port = new AccessControl(identities, AccessControl.Port.forClients(true, false));
+    var port = new AccessControl(identities, AccessControl.Port.forClients(true, false, false));
 
     assertThatThrownBy(() -> port.check(certificate("root"), ClientRole.READ))
         .hasMessage("Auth is on, and the request has no user");

@@ -27,12 +27,14 @@ public final class Etcd implements AutoCloseable {
   /// The program of this name. Skips the test if it is missing.
   public static Path program(String name) {
     Optional<Path> found =
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+        Stream.of(
+                (System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin")
+                    .split(File.pathSeparator))
             .map(folder -> Path.of(folder, name))
             .filter(Files::isExecutable)
             .findFirst();
     if (found.isEmpty()) {
-      String missing = name + " is not on the PATH; install etcd-server and etcd-client";
+      String missing = name + " is not on the PATH; run .ci/install-programs";
       if ("required".equals(System.getenv("RAFTCTL_TEST_ETCD"))) {
         throw new AssertionError(missing);
       }

@@ -160,6 +160,10 @@ public final class EtcdMembers implements AutoCloseable {
     return running.remove(member).waitFor();
   }
 
+  public long pid(int member) {
+    return running.get(member).pid();
+  }
+
   public void signal(int member, String signal) throws Exception {
     NodeProcesses.signal(running.get(member).pid(), signal);
   }

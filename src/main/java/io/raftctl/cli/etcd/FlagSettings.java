@@ -6,9 +6,12 @@ import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
 import io.raftctl.cli.command.Options;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.security.Passwords;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.NodeTls;
+import io.raftctl.server.etcd.ClientApiOptions;
 import io.raftctl.server.etcd.EtcdSettings;
+import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.server.etcd.file.RestoredDirectory;
 import io.raftctl.service.Logins;
 import io.raftctl.service.admin.MemberAttributes;
@@ -146,7 +149,35 @@ final class FlagSettings {
         flags.parse(flags.nameOf("watch-progress-notify-interval"), "0", FlagSettings::interval),
         loginLifetime(flags),
         flags.isOn("client-cert-auth"),
-        learnersMax(flags));
+        learnersMax(flags),
+        api(flags));
+  }
+
+  private static ClientApiOptions api(FlagValues flags) {
+    Duration interval = flags.parse("grpc-keepalive-interval", "2h", FlagSettings::time);
+    Duration timeout = flags.parse("grpc-keepalive-timeout", "20s", FlagSettings::time);
+    // As in etcd, both have their defaults if one is 0.
+    boolean isSet = interval.isPositive() && timeout.isPositive();
+    long streams = flags.number("max-concurrent-streams", 0, 0, Long.MAX_VALUE);
+    GrpcOptions grpc =
+        new GrpcOptions(
+            isSet ? atLeast(Duration.ofSeconds(1), interval) : Duration.ofHours(2),
+            isSet ? timeout : Duration.ofSeconds(20),
+            flags.parse("grpc-keepalive-min-time", "5s", FlagSettings::time),
+            streams == 0
+                ? GrpcOptions.STREAMS_MAX
+                : (int) Math.min(streams, GrpcOptions.STREAMS_MAX));
+    return new ClientApiOptions(
+        grpc,
+        !flags.has("enable-grpc-gateway") || flags.isOn("enable-grpc-gateway"),
+        flags.list("cors"),
+        passwordCost(flags));
+  }
+
+  /// As in etcd, a cost that bcrypt does not have stands for the default.
+  private static int passwordCost(FlagValues flags) {
+    long cost = flags.number("bcrypt-cost", Passwords.COST_DEFAULT, 0, Long.MAX_VALUE);
+    return cost >= 4 && cost <= 31 ? (int) cost : Passwords.COST_DEFAULT;
   }
 
   private static int learnersMax(FlagValues flags) {
@@ -195,9 +226,14 @@ final class FlagSettings {
         });
   }
 
-  /// A configuration file has an interval in nanoseconds. The limits are those of etcd.
+  /// A configuration file has a time in nanoseconds. As in etcd, a negative one counts as none.
+  private static Duration time(String text) {
+    return text.startsWith("-") ? Duration.ZERO : span(text.matches("[0-9]+") ? text + "ns" : text);
+  }
+
+  /// The limits are those of etcd.
   private static Duration interval(String text) {
-    Duration given = span(text.matches("[0-9]+") ? text + "ns" : text);
+    Duration given = time(text);
     return given.isZero() ? Duration.ofMinutes(10) : atLeast(Duration.ofMillis(100), given);
   }
 

@@ -6,6 +6,7 @@ import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.security.TrustRules;
 import io.raftctl.server.NodeTls;
@@ -13,6 +14,7 @@ import io.raftctl.server.etcd.Listener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +37,13 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
           "--client-cert-auth needs --trusted-ca-file",
           "name the file of the clients' authorities");
     }
-    TlsVersion lowest = lowest();
+    TlsProtocols protocols = isTls ? protocols() : TlsProtocols.from(lowest());
     TlsIdentity identity = isTls ? ofClients(urls) : null;
     return urls.stream()
         .map(
             url ->
                 url.isTls()
-                    ? new Listener(url.address(), identity, needsCertificate, lowest)
+                    ? new Listener(url.address(), identity, needsCertificate, protocols)
                     : new Listener(url.address(), null, false))
         .toList();
   }
@@ -78,6 +80,38 @@ record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> lo
     boolean hasTwo = flags.has("peer-client-cert-file") || flags.has("peer-client-key-file");
     TlsIdentity outgoing = hasTwo ? identity("peer-client-", trusted, rules, advertised) : identity;
     return new NodeTls(identity, outgoing, NodeTls.Mode.REQUIRE, lowest());
+  }
+
+  private TlsProtocols protocols() {
+    TlsVersion highest = flags.parse("tls-max-version", "TLS1.3", TlsVersion::parse);
+    TlsProtocols protocols = new TlsProtocols(lowest(), highest, suites());
+    if (protocols.versions().isEmpty()) {
+      throw ClusterException.usage(
+          "--tls-min-version, --tls-max-version and --cipher-suites allow no connection",
+          "allow TLS1.3, or TLS1.2 with one of " + String.join(", ", TlsProtocols.SUITES_1_2));
+    }
+    return protocols;
+  }
+
+  private List<String> suites() {
+    if (!flags.has("cipher-suites")) {
+      return TlsProtocols.SUITES_1_2;
+    }
+    List<String> suites = new ArrayList<>();
+    for (String given : flags.list("cipher-suites")) {
+      String name = given.endsWith("POLY1305") ? given + "_SHA256" : given; // Go has both names.
+      if (TlsProtocols.SUITES_1_2.contains(name)) {
+        suites.add(name);
+      } else if (!TlsProtocols.SUITES_1_3.contains(name)) {
+        flags
+            .log()
+            .accept(
+                "--cipher-suites: "
+                    + given
+                    + " is left out, because raftctl has only ECDHE with GCM or ChaCha20");
+      }
+    }
+    return suites;
   }
 
   private TlsVersion lowest() {

@@ -94,6 +94,11 @@ public final class RaftLog {
     return terms.matches(disk);
   }
 
+  /// Whether all entries from this index on are in memory.
+  public boolean isCachedFrom(long index) {
+    return Math.max(index, firstIndex()) >= cacheFirst;
+  }
+
   /// The size of the entries in memory, in bytes.
   public long cacheBytes() {
     return cacheBytes;

@@ -11,21 +11,16 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.TlsVersion;
+import io.raftctl.security.TlsProtocols;
+import java.util.List;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Creates the TLS contexts for the connections of Netty and gRPC.
 public final class NettyTls {
-  /// The connection uses the first of these that the client offers. `curl` and browsers offer both,
-  /// and must not get HTTP/2, which only gRPC speaks here.
-  private static final ApplicationProtocolConfig PROTOCOLS =
-      new ApplicationProtocolConfig(
-          Protocol.ALPN,
-          SelectorFailureBehavior.NO_ADVERTISE,
-          SelectedListenerFailureBehavior.ACCEPT,
-          "http/1.1",
-          "h2");
+  /// A connection uses the first protocol of the port that the client offers. A proxy offers both,
+  /// and can send gRPC only over HTTP/2.
+  private static final List<String> BOTH_PROTOCOLS = List.of("h2", "http/1.1");
 
   /// The context for the channels of one identity, while its files stay the same. A new context
   /// resumes no session in which an earlier certificate was shown.
@@ -50,14 +45,22 @@ public final class NettyTls {
   /// The context for a port.
   ///
   /// @param asks whether clients may show a certificate; the services decide who needs one
-  public static SslContext server(TlsIdentity identity, boolean asks, TlsVersion lowest) {
+  /// @param hasHttp2 whether the port serves HTTP/2 beside HTTP/1.1
+  public static SslContext server(
+      TlsIdentity identity, boolean asks, TlsProtocols protocols, boolean hasHttp2) {
+    ApplicationProtocolConfig offered =
+        new ApplicationProtocolConfig(
+            Protocol.ALPN,
+            SelectorFailureBehavior.NO_ADVERTISE,
+            SelectedListenerFailureBehavior.ACCEPT,
+            hasHttp2 ? BOTH_PROTOCOLS : List.of("http/1.1"));
     try {
       return SslContextBuilder.forServer(identity.keys())
           .sslProvider(SslProvider.JDK)
           .trustManager(identity.trust())
-          .protocols(lowest.protocols())
-          .ciphers(TlsVersion.SUITES)
-          .applicationProtocolConfig(PROTOCOLS)
+          .protocols(protocols.versions())
+          .ciphers(protocols.allSuites())
+          .applicationProtocolConfig(offered)
           .clientAuth(asks ? ClientAuth.OPTIONAL : ClientAuth.NONE)
           .sessionTimeout(TlsIdentity.SESSION_SECONDS)
           .build();

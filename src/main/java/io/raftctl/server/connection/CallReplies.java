@@ -4,16 +4,15 @@ import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Budget.Hold;
-import io.raftctl.service.budget.RequestMemory;
 import io.raftctl.service.budget.Share;
-import io.raftctl.transport.grpc.FrameWriter;
+import io.raftctl.transport.grpc.bypass.FrameWriter;
+import io.raftctl.transport.grpc.bypass.ServerStream;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -41,7 +40,8 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private static final int PIECE_BYTES_MIN = 256;
 
   private final GrpcCall call;
-  private final MethodDescriptor<Q, A> method;
+  private final ServerStream stream;
+  private final boolean isStream;
   private final Context context = Context.current();
 
   /// The headers, the messages and the [End] that are not written yet.
@@ -70,41 +70,17 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   private record End(Status status, Metadata trailers) {}
 
-  /// @param method the method as the service knows it
-  CallReplies(ServerCall<Q, A> grpc, MethodDescriptor<Q, A> method, GrpcCall call) {
+  /// @param isStream whether the method may send several replies
+  CallReplies(ServerCall<Q, A> grpc, boolean isStream, GrpcCall call) {
     super(grpc);
-    this.method = method;
+    this.isStream = isStream;
     this.call = call;
-    call.replies = this;
+    this.stream = call.stream();
   }
 
   /// @param action tells the service that the stream takes replies again
   void onReady(Runnable action) {
     onReady = context.wrap(action);
-  }
-
-  RequestMemory memory() {
-    return call.memory;
-  }
-
-  private boolean isOfEtcd() {
-    return method.getFullMethodName().startsWith("etcdserverpb.");
-  }
-
-  /// Counts a request for the metrics.
-  void received(Object request) {
-    if (isOfEtcd()) {
-      call.connection.all.etcdReceivedBytes.add(length(request));
-    }
-  }
-
-  private boolean isStream() {
-    return !method.getType().serverSendsOneMessage();
-  }
-
-  @Override
-  public MethodDescriptor<Q, A> getMethodDescriptor() {
-    return method;
   }
 
   @Override
@@ -114,31 +90,20 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   @Override
   public void sendHeaders(Metadata headers) {
-    add(headers, isStream());
+    add(headers, isStream);
   }
 
-  /// @param message a message of protobuf, or a [MessageView] or [LazyMessage] in its place
+  /// @param message a message of protobuf, or a [LazyMessage] in its place
   @Override
   public void sendMessage(A message) {
-    Object reply = message instanceof MessageView ? LazyMessage.ofReply(message) : message;
-    long bytes = length(reply);
-    unsentBytes.addAndGet(MESSAGE_BYTES + bytes);
-    if (isOfEtcd()) {
-      call.connection.all.etcdSentBytes.add(bytes);
-    }
-    add(reply, isStream());
+    unsentBytes.addAndGet(MESSAGE_BYTES + LazyMessage.lengthOf(message));
+    add(message, isStream);
   }
 
   @Override
   public void close(Status status, Metadata trailers) {
     add(new End(status, trailers), true);
     isClosed = true;
-  }
-
-  private static long length(Object message) {
-    return message instanceof LazyMessage lazy
-        ? lazy.length()
-        : ((Message) message).getSerializedSize();
   }
 
   /// @param sends false if more follows at once, so that all of it leaves in one packet
@@ -158,7 +123,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
   private void execute(Runnable task) {
     try {
-      call.ctx.executor().execute(task);
+      stream.executor().execute(task);
     } catch (RejectedExecutionException stopped) {
       // The connection is closed.
     }
@@ -172,7 +137,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
           queue.remove();
           delegate().close(status, trailers);
         }
-        case Object _ when call.direct == null && !call.stream.isHeadersSent() -> {
+        case Object _ when !call.isDirect() && !stream.isReplyBegun() -> {
           execute(this::sendQueued); // gRPC has queued a task for the headers.
           return;
         }
@@ -189,8 +154,8 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   @SuppressWarnings("unchecked") // The service has sent it as a reply.
   private void sendShort(Message message) {
     int bytes = MESSAGE_BYTES + message.getSerializedSize();
-    if (awaited == null && !call.isProbe) {
-      awaited = call.memory.account().take(Share.REPLIES, bytes, _ -> execute(this::granted));
+    if (awaited == null && !call.isProbe()) {
+      awaited = call.memory().account().take(Share.REPLIES, bytes, _ -> execute(this::granted));
       isWaiting = !awaited.isGranted();
     }
     if (isWaiting) {
@@ -199,25 +164,22 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
     Hold hold = awaited;
     awaited = null;
     if (hold != null) {
-      heldSince = held.isEmpty() ? call.connection.second() : heldSince;
+      heldSince = held.isEmpty() ? call.connection().second() : heldSince;
       held.add(hold);
     }
-    if (call.direct != null) {
+    if (call.isDirect()) {
       // A direct call writes its only message together with its status.
 
       delegate().sendMessage((A) queue.remove());
     } else {
-      var _ =
-          call.frames
-              .write(call.stream, (Message) queue.remove())
-              .addListener(_ -> sentShort(bytes));
+      var _ = stream.writeMessage((Message) queue.remove()).addListener(_ -> sentShort(bytes));
     }
   }
 
   private void sentShort(int bytes) {
     if (!held.isEmpty()) {
       held.remove().close();
-      heldSince = call.connection.second();
+      heldSince = call.connection().second();
     }
     sent(bytes);
   }
@@ -241,7 +203,7 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
       return;
     }
     if (sender == null) {
-      sender = new PieceSender(call.connection);
+      sender = new PieceSender(call.connection());
     }
     isInMessage = true;
     sender.send(new LongReply(message));
@@ -260,20 +222,20 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     @Override
     public int nextBytes() {
-      int window = call.frames.messages.window(call.stream);
+      int window = stream.sendWindow();
       int wanted = Math.clamp(window, PIECE_BYTES_MIN, PieceSender.PIECE_BYTES);
       return (int) Math.min(left, wanted);
     }
 
     @Override
     public ChannelFuture write(int bytes) {
-      ByteBuf piece = call.ctx.alloc().directBuffer(bytes, bytes);
+      ByteBuf piece = stream.channel().alloc().directBuffer(bytes, bytes);
       if (left > length) {
         piece.writeByte(0).writeInt(length);
       }
       reader.fill(piece);
       left -= bytes;
-      return call.frames.write(call.stream, piece);
+      return stream.writeMessagePiece(piece);
     }
 
     @Override
@@ -294,8 +256,8 @@ final class CallReplies<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   boolean hasStalled() {
-    return (sender != null && sender.hasStalled(isStream()))
-        || (!held.isEmpty() && call.connection.all.isInTheWay(heldSince, true));
+    return (sender != null && sender.hasStalled(isStream))
+        || (!held.isEmpty() && call.connection().all.isInTheWay(heldSince, true));
   }
 
   /// Returns all memory, because the stream is closed.

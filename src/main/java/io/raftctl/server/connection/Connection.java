@@ -31,7 +31,7 @@ public final class Connection {
     void endStalled();
 
     /// Tells the client, if the protocol can, that the node closes the connection.
-    default void sayGoodbye() {}
+    default void sendGoAway() {}
   }
 
   Connection(Connections all, Channel channel, boolean ofOperators, int bytes) {
@@ -95,7 +95,7 @@ public final class Connection {
 
   void evict() {
     if (protocol != null) {
-      protocol.sayGoodbye();
+      protocol.sendGoAway();
     }
     disconnect(channel);
   }

@@ -39,7 +39,10 @@ public final class Connections {
   /// A client that neither sends the rest of its request nor reads its reply gets this much time.
   static final int STALL_SECONDS_MAX = 30;
 
-  /// The same time while other clients need the memory that it holds.
+  /// A request waits this long for its memory.
+  public static final int QUEUE_SECONDS_MAX = 10;
+
+  /// The time for a stalled client while other clients need the memory that it holds.
   private static final int STALL_SECONDS_MAX_IF_NEEDED = 3;
 
   /// The number of pieces of long replies that are sent before all sockets are served again.
@@ -213,13 +216,13 @@ public final class Connections {
     boolean isNeeded =
         isReply
             ? budget.waiting(Share.REPLIES) + budget.waiting(Share.READS) > 0
-            : requestsAreRefused;
+            : requestsAreRefused || budget.waiting(Share.REQUESTS) > 0;
     return isNeeded && seconds - stalledSince > STALL_SECONDS_MAX_IF_NEEDED;
   }
 
   private void passSecond() {
     seconds++;
-    long refusals = budget.refusals(Share.REQUESTS);
+    long refusals = budget.refusals(Share.REQUESTS) + budget.refusals(Share.QUEUE);
     requestsAreRefused = refusals > refusalsSeen;
     refusalsSeen = refusals;
     List.copyOf(open).forEach(Connection::passSecond);

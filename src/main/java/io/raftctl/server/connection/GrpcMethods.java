@@ -4,27 +4,37 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.raftctl.transport.grpc.bypass.Bypass;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/// The methods of a port that [GrpcCalls] treats in a special way, by their paths.
-///
-/// @param lasting the methods whose calls may stay open for long
-/// @param direct the methods whose short calls become a [DirectCall]
-public record GrpcMethods(
-    Set<String> lasting, Map<String, ServerMethodDefinition<Object, ?>> direct) {
+/// The methods of a port, as [GrpcCalls] has to know them before gRPC begins a call.
+public final class GrpcMethods {
   /// These methods have one reply, but wait for other clients.
   private static final Set<String> WAITING =
       Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
-  /// Clients make a call of this service for each read and write.
-  private static final String FREQUENT = "etcdserverpb.KV";
+  /// Clients make a call of the first service for each read and write, and followers one of the
+  /// second for each batch.
+  private static final Set<String> FREQUENT = Set.of("etcdserverpb.KV", "raftctl.v1.Relay");
+
+  private static final Method UNKNOWN = new Method(false, true, null);
+
+  private final Map<String, Method> byPath = new HashMap<>();
+
+  /// @param lasts whether a call may stay open for long
+  /// @param hasOneRequest false if the client sends a stream
+  /// @param direct null unless short calls become a [DirectCall]
+  record Method(
+      boolean lasts, boolean hasOneRequest, @Nullable ServerMethodDefinition<Object, ?> direct) {}
+
+  private GrpcMethods() {}
 
   public static GrpcMethods of(List<ServerServiceDefinition> services) {
-    GrpcMethods all = new GrpcMethods(new HashSet<>(), new HashMap<>());
+    GrpcMethods all = new GrpcMethods();
     services.forEach(service -> service.getMethods().forEach(all::add));
     return all;
   }
@@ -32,10 +42,17 @@ public record GrpcMethods(
   private void add(ServerMethodDefinition<?, ?> method) {
     MethodDescriptor<?, ?> described = method.getMethodDescriptor();
     String name = described.getFullMethodName();
-    if (described.getType() != MethodType.UNARY || WAITING.contains(name)) {
-      lasting.add("/" + name);
-    } else if (FREQUENT.equals(described.getServiceName())) {
-      direct.put("/" + name, GuardedService.guarded(method));
-    }
+    boolean lasts = described.getType() != MethodType.UNARY || WAITING.contains(name);
+    boolean isDirect = Bypass.IS_ON && !lasts && FREQUENT.contains(described.getServiceName());
+    byPath.put(
+        "/" + name,
+        new Method(
+            lasts,
+            described.getType().clientSendsOneMessage(),
+            isDirect ? GuardedService.guarded(method) : null));
+  }
+
+  Method find(String path) {
+    return byPath.getOrDefault(path, UNKNOWN);
   }
 }

@@ -11,7 +11,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.service.budget.RequestMemory;
+import io.raftctl.transport.grpc.bypass.Bypass;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +21,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a service of gRPC to the [GrpcCalls] of its clients, and protects it.
-/// - Its replies go through [CallReplies], so it may send a [MessageView] in place of any reply.
+/// - It gets each call of a client as a [GuardedCall].
 /// - A request that is not a message, or has too many parts ([MessageParts]), gets a clear error.
 ///   gRPC itself would report a failure of the application to the client and log an error here.
 ///
@@ -49,11 +49,6 @@ public final class GuardedService {
     return guarded.build();
   }
 
-  /// The memory of a call that a guarded service has got.
-  public static RequestMemory memoryOf(ServerCall<?, ?> call) {
-    return call instanceof CallReplies<?, ?> replies ? replies.memory() : RequestMemory.UNLIMITED;
-  }
-
   /// Takes the place of a message that cannot be read.
   private record Unreadable(String why) {}
 
@@ -64,7 +59,9 @@ public final class GuardedService {
     MethodType type =
         known.getType() == MethodType.UNARY ? MethodType.SERVER_STREAMING : known.getType();
     MethodDescriptor<Object, A> lenient =
-        known.toBuilder(new Lenient<>(known.getRequestMarshaller()), known.getResponseMarshaller())
+        known.toBuilder(
+                new Lenient<>(known.getRequestMarshaller()),
+                new Lazy<>(known.getResponseMarshaller()))
             .setType(type)
             .build();
     return ServerMethodDefinition.create(
@@ -102,10 +99,24 @@ public final class GuardedService {
     }
   }
 
+  /// Lets gRPC write a [LazyMessage], which it does only if the [Bypass] is off.
+  private record Lazy<A>(MethodDescriptor.Marshaller<A> known)
+      implements MethodDescriptor.Marshaller<A> {
+    @Override
+    public InputStream stream(A reply) {
+      return reply instanceof LazyMessage lazy ? lazy.stream() : known.stream(reply);
+    }
+
+    @Override
+    public A parse(InputStream bytes) {
+      throw new AssertionError("a server reads no replies");
+    }
+  }
+
   /// Passes the messages of a call on until one cannot be read.
   private static final class Served<Q, A> extends ServerCall.Listener<Object> {
     private final @Nullable GrpcCall counted;
-    private final @Nullable CallReplies<Q, A> replies;
+
     private final ServerCall<Q, A> call;
     private final ServerCall.Listener<Q> served;
     private boolean refused;
@@ -114,9 +125,16 @@ public final class GuardedService {
     Served(ServerCall<Object, A> lenient, Metadata headers, ServerMethodDefinition<Q, A> method) {
       ServerCall<Q, A> grpc = (ServerCall<Q, A>) (ServerCall<?, A>) lenient;
       this.counted = Objects.requireNonNull(grpc.getAttributes().get(GrpcCalls.KEY)).starting();
-      this.replies =
-          counted == null ? null : new CallReplies<>(grpc, method.getMethodDescriptor(), counted);
-      this.call = replies == null ? grpc : replies;
+      MethodDescriptor<Q, A> known = method.getMethodDescriptor();
+      CallReplies<Q, A> replies = null;
+      if (counted != null && Bypass.IS_ON) {
+        replies = new CallReplies<>(grpc, !known.getType().serverSendsOneMessage(), counted);
+        counted.setReplies(replies);
+      }
+      this.call =
+          counted == null
+              ? grpc
+              : new GuardedCall<>(replies == null ? grpc : replies, known, counted);
       this.served = method.getServerCallHandler().startCall(call, headers);
       if (replies != null) {
         replies.onReady(served::onReady);
@@ -142,8 +160,8 @@ public final class GuardedService {
                 "cannot read this request of " + method + ": " + why),
             new Metadata());
       } else {
-        if (replies != null) {
-          replies.received(message);
+        if (call instanceof GuardedCall<?, ?> guarded) {
+          guarded.received(message);
         }
         served.onMessage((Q) message);
       }

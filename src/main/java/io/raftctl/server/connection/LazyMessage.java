@@ -7,7 +7,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -131,6 +134,20 @@ public final class LazyMessage {
 
   public long length() {
     return length;
+  }
+
+  /// @param message a message of protobuf, or a lazy one
+  static long lengthOf(Object message) {
+    return message instanceof LazyMessage lazy
+        ? lazy.length
+        : ((Message) message).getSerializedSize();
+  }
+
+  /// The bytes for gRPC, which keeps all of them until they are sent.
+  InputStream stream() {
+    ByteBuf all = Unpooled.wrappedBuffer(new byte[Math.toIntExact(length)]).clear();
+    reader().fill(all);
+    return new ByteBufInputStream(all);
   }
 
   /// Produces the bytes once.

@@ -24,7 +24,6 @@ import io.raftctl.proto.etcd.AuthenticateResponse;
 import io.raftctl.security.Passwords;
 import io.raftctl.server.etcd.file.AuthRecords;
 import io.raftctl.server.grpc.RpcMethod;
-import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.admin.UserService;
@@ -39,7 +38,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// The methods for users, roles and logins.
 public record AuthMethods(UserService users, StoreService store, EtcdLink link, EtcdIds ids) {
@@ -73,34 +71,32 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
             AuthGrpc.getRoleDeleteMethod(), it -> new UserChange(Kind.ROLE_DELETE, it.getRole())),
         change(AuthGrpc.getRoleGrantPermissionMethod(), AuthMethods::grant),
         change(AuthGrpc.getRoleRevokePermissionMethod(), AuthMethods::revoke),
-        read(
-            AuthGrpc.getAuthStatusMethod(),
-            (_, _, table) -> !table.isEnabled(),
-            (_, table) ->
-                AuthStatusResponse.newBuilder()
-                    .setEnabled(table.isEnabled())
-                    .setAuthRevision(table.revision())
-                    .build()),
+        read(AuthGrpc.getAuthStatusMethod(), (caller, _) -> status(users.forStatus(caller))),
         read(
             AuthGrpc.getUserListMethod(),
-            (_, _, _) -> false,
-            (_, table) ->
-                AuthUserListResponse.newBuilder().addAllUsers(table.users().keySet()).build()),
+            (caller, _) ->
+                AuthUserListResponse.newBuilder()
+                    .addAllUsers(users.forList(caller).users().keySet())
+                    .build()),
         read(
             AuthGrpc.getRoleListMethod(),
-            (_, _, _) -> false,
-            (_, table) ->
-                AuthRoleListResponse.newBuilder().addAllRoles(table.roles().keySet()).build()),
+            (caller, _) ->
+                AuthRoleListResponse.newBuilder()
+                    .addAllRoles(users.forList(caller).roles().keySet())
+                    .build()),
         read(
             AuthGrpc.getUserGetMethod(),
-            (request, user, table) -> table.isEnabled() && request.getName().equals(user),
-            AuthMethods::user),
+            (caller, it) -> user(it, users.forUser(caller, it.getName()))),
         read(
             AuthGrpc.getRoleGetMethod(),
-            (request, user, table) ->
-                Stream.ofNullable(table.users().get(user))
-                    .anyMatch(known -> known.roles().contains(request.getRole())),
-            AuthMethods::role));
+            (caller, it) -> role(it, users.forRole(caller, it.getRole()))));
+  }
+
+  private static AuthStatusResponse status(UserTable table) {
+    return AuthStatusResponse.newBuilder()
+        .setEnabled(table.isEnabled())
+        .setAuthRevision(table.revision())
+        .build();
   }
 
   private AuthenticateResponse authenticate(Caller caller, AuthenticateRequest request)
@@ -128,7 +124,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
 
   /// Replaces the password of a request by its hash, so that the password stays on this node.
   @SuppressWarnings("unchecked") // A builder creates messages of the same type.
-  private <Q extends Message> CompletableFuture<Q> withHash(Q request) {
+  private <Q extends Message> CompletableFuture<Q> withHash(Caller caller, Q request) {
     var plain = request.getDescriptorForType().findFieldByName("password");
     var hashed = request.getDescriptorForType().findFieldByName("hashedPassword");
     String password = (String) request.getField(plain);
@@ -136,7 +132,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
       return completedFuture(request);
     }
     return users
-        .hash(password)
+        .hash(caller, password)
         .thenApply(hash -> Base64.getEncoder().encodeToString(hash.getBytes(ISO_8859_1)))
         .thenApply(
             hash -> (Q) request.toBuilder().clearField(plain).setField(hashed, hash).build());
@@ -178,35 +174,21 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
         .build();
   }
 
-  /// Whether a client other than root gets the answer to a request.
-  private interface Exemption<Q> {
-    boolean applies(Q request, String user, UserTable table);
-  }
-
   private <Q, A extends Message> RpcMethod<Q, A> read(
-      MethodDescriptor<Q, A> method, Exemption<Q> exemption, BiFunction<Q, UserTable, A> answer) {
+      MethodDescriptor<Q, A> method, RpcMethod.Steps<Q, A> steps) {
     return RpcMethod.blocking(
-        method,
-        READ,
-        (caller, request) -> {
-          UserTable table = Blocking.await(users.current(caller));
-          if (!exemption.applies(
-              request, Objects.toString(caller.permissions().user(), ""), table)) {
-            UserService.requireRoot(caller);
-          }
-          return withHeader(answer.apply(request, table));
-        });
+        method, READ, (caller, request) -> withHeader(steps.answer(caller, request)));
   }
 
   private <Q, A extends Message> RpcMethod<Q, A> change(
       MethodDescriptor<Q, A> method, Function<Q, UserChange> decode) {
-    return change(method, CompletableFuture::completedFuture, decode);
+    return change(method, (_, request) -> completedFuture(request), decode);
   }
 
   /// @param prepare makes the request that is decoded, and that travels to the leader
   private <Q, A extends Message> RpcMethod<Q, A> change(
       MethodDescriptor<Q, A> method,
-      Function<Q, CompletableFuture<Q>> prepare,
+      BiFunction<Caller, Q, CompletableFuture<Q>> prepare,
       Function<Q, UserChange> decode) {
     A empty =
         Objects.requireNonNull(
@@ -214,18 +196,17 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
     return RpcMethod.<Q, A>unary(
         method,
         READ,
-        (caller, sent) -> {
-          UserService.requireRoot(caller);
-          return prepare
-              .apply(sent)
-              .thenCompose(
-                  request -> {
-                    UserChange change = RequestException.parse(() -> decode.apply(request));
-                    return users.change(
-                        caller, change, () -> empty, to -> link.send(to, method, request));
-                  })
-              .thenApply(this::withHeader);
-        });
+        (caller, sent) ->
+            prepare
+                .apply(caller, sent)
+                .thenCompose(
+                    request ->
+                        users.change(
+                            caller,
+                            () -> decode.apply(request),
+                            () -> empty,
+                            to -> link.send(to, method, request)))
+                .thenApply(this::withHeader));
   }
 
   private <A extends Message> A withHeader(A reply) {

@@ -33,10 +33,9 @@ import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.Candidates;
+import io.raftctl.service.store.ElectionObserver;
 import io.raftctl.service.store.StoreService;
-import io.raftctl.service.store.watch.KeyEventReader;
 import io.raftctl.store.request.Bytes;
-import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.KeyValue;
 import io.raftctl.store.request.Request;
@@ -180,48 +179,32 @@ public record ElectionMethods(StoreService store, Node node, EtcdIds ids) {
 
   /// Sends each reply once the client has read the earlier ones.
   private RequestStream<LeaderRequest> observe(Caller caller, ReplyStream<LeaderResponse> client) {
-    caller.entrance().requireVoter(node.status());
     Semaphore ready = new Semaphore(0);
-    Replies replies =
-        (revision, pair) -> {
-          while (!client.isReady()) {
-            ready.acquire();
+    ElectionObserver.Client reports =
+        new ElectionObserver.Client() {
+          @Override
+          public void awaitReady() throws InterruptedException {
+            while (!client.isReady()) {
+              ready.acquire();
+            }
           }
-          caller.current().requireRead(KeyRange.key(pair.key()));
-          client.send(leaderAt(revision, pair));
+
+          @Override
+          public void send(long revision, KeyValue leader) {
+            client.send(leaderAt(revision, leader));
+          }
         };
+    ElectionObserver observer = new ElectionObserver(store, node.status(), caller, reports);
     return RpcMethod.single(
-        client,
-        it -> call(caller, it.getName(), all -> Blocking.start(() -> report(all, replies))),
-        ready::release);
+        client, it -> call(caller, it.getName(), all -> start(observer, all)), ready::release);
   }
 
-  private interface Replies {
-    void send(long revision, KeyValue leader) throws InterruptedException;
-  }
-
-  /// Reports each leader and its values. Ends only by an exception.
-  private LeaderResponse report(Candidates all, Replies replies) throws InterruptedException {
-    while (true) {
-      Result.Range oldest = Blocking.await(all.awaitOldest());
-      KeyValue leader = oldest.pairs().getFirst();
-      replies.send(oldest.revision(), leader);
-      reportValues(leader.key(), oldest.revision() + 1, replies);
-    }
-  }
-
-  /// Returns when the key is deleted, or may be.
-  private void reportValues(Bytes key, long from, Replies replies) throws InterruptedException {
-    try (KeyEventReader reader = store.watches().reader(KeyRange.key(key), from)) {
-      List<KeyChange> events = Blocking.await(reader.events());
-      for (; !events.isEmpty(); events = Blocking.await(reader.events())) {
-        for (KeyChange event : events) {
-          if (event.pair().isDeletion()) {
-            return;
-          }
-          replies.send(event.revision(), event.pair());
-        }
-      }
-    }
+  private static CompletableFuture<LeaderResponse> start(
+      ElectionObserver observer, Candidates all) {
+    return Blocking.start(
+        () -> {
+          observer.run(all);
+          throw new AssertionError("an observer ends only by an exception");
+        });
   }
 }

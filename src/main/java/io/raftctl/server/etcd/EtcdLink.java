@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
+import io.raftctl.node.Cancellation;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
 import io.raftctl.proto.etcd.AlarmType;
@@ -19,7 +20,10 @@ import io.raftctl.proto.etcd.LeaseRevokeRequest;
 import io.raftctl.proto.etcd.LeaseStatus;
 import io.raftctl.proto.etcd.LeaseTimeToLiveRequest;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
+import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.raft.NodeId;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.PeerChannels;
@@ -33,6 +37,7 @@ import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.IoThread;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Passes requests on to the leader in the protocol of etcd, which nodes of every release with
 /// revisions understand.
@@ -44,13 +49,13 @@ public final class EtcdLink implements LeaderLink {
   public EtcdLink(ServedNode served, PeerChannels channels, IoThread io) {
     this.served = served;
     this.channels = channels;
-    this.batches = new PutBatches((to, puts) -> send(to, RelayGrpc.getPutsMethod(), puts), io);
+    this.batches = new PutBatches(this::sendBatch, io);
   }
 
   @Override
   public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
     return switch (request) {
-      case Request.Put put when PutBatches.takes(to, put) ->
+      case Request.Put put when PutBatches.takes(to, put) && isConnected(to.leader()) ->
           batches.add(to, ForwardedMessages.put(put));
       case Request.Put put ->
           send(to, KVGrpc.getPutMethod(), ForwardedMessages.put(put))
@@ -134,16 +139,46 @@ public final class EtcdLink implements LeaderLink {
   }
 
   /// Sends a call to the leader at most once, as a [io.raftctl.service.LeaderForwarder.Remote]. If
-  /// this node has cut its link to the leader, nothing is sent.
+  /// this node has cut its link to the leader, nothing is sent. The call ends with that of the
+  /// client.
   public <Q, A> CompletableFuture<A> send(Forwarding to, MethodDescriptor<Q, A> method, Q request) {
-    Address leader = served.addressOf(to.leader());
-    if (leader == null || served.faults().cutsTo(to.leader())) {
+    Address leader = address(to.leader());
+    Cancellation client = to.caller().cancellation();
+    if (leader == null || client.isCancelled()) {
       return CompletableFuture.failedFuture(unsent());
     }
     Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
-    return channels
-        .call(leader, method, request, headers, to.caller().timeout(), false)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure)));
+    CompletableFuture<A> call =
+        channels.call(
+            leader, method, request, headers, client.atMost(to.caller().timeout()), false);
+    client.attach(call);
+    return withProblems(call);
+  }
+
+  /// A batch never waits for a connection, because one of its clients could give up meanwhile.
+  private CompletableFuture<PutBatchReply> sendBatch(Forwarding to, PutBatch puts) {
+    Address leader = address(to.leader());
+    if (leader == null) {
+      return CompletableFuture.failedFuture(unsent());
+    }
+    Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
+    return withProblems(
+        channels.callIfConnected(
+            leader, RelayGrpc.getPutsMethod(), puts, headers, to.caller().timeout()));
+  }
+
+  private boolean isConnected(NodeId leader) {
+    Address address = address(leader);
+    return address != null && channels.isConnected(address);
+  }
+
+  /// Null if the address is unknown, or the link is cut.
+  private @Nullable Address address(NodeId leader) {
+    return served.faults().cutsTo(leader) ? null : served.addressOf(leader);
+  }
+
+  private static <A> CompletableFuture<A> withProblems(CompletableFuture<A> call) {
+    return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(problem(failure)));
   }
 
   private static Throwable problem(Throwable failure) {

@@ -41,7 +41,8 @@ public record EtcdSettings(
     Duration progressInterval,
     Logins.Lifetime loginLifetime,
     boolean certificatesNameUsers,
-    int learnersMax) {
+    int learnersMax,
+    ClientApiOptions api) {
   /// The version of etcd that the node reports, and whose behaviour it has. Clients choose their
   /// features by it.
   public static final String VERSION = "3.6.5";
@@ -76,7 +77,8 @@ public record EtcdSettings(
         Duration.ofMinutes(10),
         Logins.Lifetime.DEFAULT,
         true,
-        1);
+        1,
+        ClientApiOptions.DEFAULT);
   }
 
   /// Whether `raftctl etcd` has started the node.

@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.raftctl.api.Address;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.TlsVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -9,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param identity the certificate to present; null for plain text
 /// @param needsCertificate whether each client needs a certificate or a token
-/// @param lowest the lowest version of TLS that the port accepts
 public record Listener(
-    Address address, @Nullable TlsIdentity identity, boolean needsCertificate, TlsVersion lowest) {
+    Address address,
+    @Nullable TlsIdentity identity,
+    boolean needsCertificate,
+    TlsProtocols protocols) {
   public Listener {
     if (needsCertificate && identity == null) {
       throw new IllegalArgumentException("clients show certificates only over TLS");
@@ -20,6 +23,6 @@ public record Listener(
 
   /// A port that accepts all supported versions of TLS, if it has a certificate.
   public Listener(Address address, @Nullable TlsIdentity identity, boolean needsCertificate) {
-    this(address, identity, needsCertificate, TlsVersion.TLS_1_2);
+    this(address, identity, needsCertificate, TlsProtocols.from(TlsVersion.TLS_1_2));
   }
 }

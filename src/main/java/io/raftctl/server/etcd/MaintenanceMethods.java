@@ -43,7 +43,6 @@ public record MaintenanceMethods(
     ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long sizeBytesMax) {
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(4);
 
-  /// A defragmentation has nothing to do: a node needs no more room than its keys and its log take.
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         RpcMethod.unary(
@@ -53,7 +52,7 @@ public record MaintenanceMethods(
             MaintenanceGrpc.getDefragmentMethod(),
             READ,
             (caller, _) -> {
-              caller.permissions().requireRootIfUser();
+              store.defragment(caller);
               return completedFuture(DefragmentResponse.getDefaultInstance());
             }),
         RpcMethod.blocking(MaintenanceGrpc.getHashMethod(), READ, (caller, _) -> hash(caller)),
@@ -146,8 +145,7 @@ public record MaintenanceMethods(
   }
 
   private HashResponse hash(Caller caller) throws StoreException {
-    caller.permissions().requireRootIfUser();
-    KeySpace keys = store.localKeys();
+    KeySpace keys = store.keysToHash(caller);
     return HashResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
         .setHash(keys.hash(0))
@@ -155,8 +153,7 @@ public record MaintenanceMethods(
   }
 
   private HashKVResponse hashKeys(Caller caller, HashKVRequest request) throws StoreException {
-    caller.permissions().requireRootIfUser();
-    KeySpace keys = store.localKeys();
+    KeySpace keys = store.keysToHash(caller);
     return HashKVResponse.newBuilder()
         .setHeader(ids.header(keys.revision()))
         .setHash(keys.hash(request.getRevision()))
@@ -181,7 +178,7 @@ public record MaintenanceMethods(
       return completedFuture(MoveLeaderResponse.getDefaultInstance());
     }
     return admin
-        .transfer(target, TRANSFER_MAX)
+        .transfer(target, TRANSFER_MAX, caller.cancellation())
         .handle(
             (_, failure) -> {
               if (failure != null) {

@@ -103,9 +103,12 @@ final class PutBatches {
     if (number != sent || waiting.isEmpty()) {
       return;
     }
-    List<Put> batch = waiting;
+    List<Put> batch = withoutCancelled(waiting);
     waiting = new ArrayList<>();
     sent++;
+    if (batch.isEmpty()) {
+      return;
+    }
     underWay += batch.size();
     PutBatch.Builder puts = PutBatch.newBuilder();
     batch.forEach(put -> puts.addPuts(put.request));
@@ -114,6 +117,19 @@ final class PutBatches {
         relay
             .apply(longest.to, puts.build())
             .whenCompleteAsync((reply, failure) -> answer(batch, reply, failure), io::execute);
+  }
+
+  /// Drops the puts whose clients have given up while they waited for the batch.
+  private static List<Put> withoutCancelled(List<Put> puts) {
+    List<Put> wanted = new ArrayList<>(puts.size());
+    for (Put put : puts) {
+      if (put.to.caller().cancellation().isCancelled()) {
+        put.result.completeExceptionally(RequestException.dropped());
+      } else {
+        wanted.add(put);
+      }
+    }
+    return wanted;
   }
 
   private void answer(List<Put> batch, PutBatchReply reply, @Nullable Throwable failure) {

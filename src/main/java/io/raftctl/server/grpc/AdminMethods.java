@@ -60,7 +60,11 @@ public record AdminMethods(ServedNode served, MemberService members) {
     var _ =
         Blocking.await(
             members.changeThroughAnyNode(
-                request.getCluster(), change, request.getIncarnation(), request.getPassedOn()));
+                request.getCluster(),
+                change,
+                request.getIncarnation(),
+                request.getPassedOn(),
+                caller.cancellation()));
     return ChangeMembersReply.getDefaultInstance();
   }
 

@@ -16,9 +16,7 @@ import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HexFormat;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 /// | `raftctl-prefix-bin` | the prefix of the keys that the client of that node may use |
 /// | `raftctl-user-bin` | the user of that client; empty if it has none |
 /// | `client-api-version` | the release of a client of etcd, such as `3.6` |
-/// | `grpc-timeout` | the time that the client waits |
 /// | `hasleader` | see [LeaderRequirement] |
 public final class CallHeaders {
   private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
@@ -42,7 +39,7 @@ public final class CallHeaders {
   private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
   private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
   private static final Metadata.Key<String> API_VERSION = text("client-api-version");
-  private static final Metadata.Key<String> TIMEOUT = text("grpc-timeout");
+
   private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
   private static final Metadata.Key<byte[]> PREFIX =
       Metadata.Key.of("raftctl-prefix-bin", Metadata.BINARY_BYTE_MARSHALLER);
@@ -91,37 +88,12 @@ public final class CallHeaders {
       return admitted;
     }
     Caller caller = admitted.withWriteId(writeId(headers));
-    long leftNanos = timeoutNanos(headers.get(TIMEOUT));
-    if (leftNanos < caller.timeout().toNanos()) {
-      caller = caller.withTimeout(Duration.ofNanos(leftNanos));
-    }
+
     if (!headers.containsKey(PASSED_ON)) {
       return caller;
     }
     byte[] prefix = headers.get(PREFIX);
     return caller.passingOn(prefix == null ? "" : new String(prefix, UTF_8));
-  }
-
-  /// @param timeout a number and the letter of its unit, as gRPC's protocol defines them
-  /// @return `Long.MAX_VALUE` if the client has set no valid timeout
-  static long timeoutNanos(@Nullable String timeout) {
-    if (timeout == null || timeout.isEmpty()) {
-      return Long.MAX_VALUE;
-    }
-    try {
-      long number = Long.parseUnsignedLong(timeout, 0, timeout.length() - 1, 10);
-      return switch (timeout.charAt(timeout.length() - 1)) {
-        case 'n' -> number;
-        case 'u' -> TimeUnit.MICROSECONDS.toNanos(number);
-        case 'm' -> TimeUnit.MILLISECONDS.toNanos(number);
-        case 'S' -> TimeUnit.SECONDS.toNanos(number);
-        case 'M' -> TimeUnit.MINUTES.toNanos(number);
-        case 'H' -> TimeUnit.HOURS.toNanos(number);
-        default -> Long.MAX_VALUE;
-      };
-    } catch (NumberFormatException e) {
-      return Long.MAX_VALUE;
-    }
   }
 
   /// The headers with which a node calls another one.

@@ -10,7 +10,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftctl.server.connection.GuardedService;
+import io.raftctl.node.Cancellation;
+import io.raftctl.server.connection.GuardedCall;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
@@ -19,6 +20,7 @@ import io.raftctl.service.Entrance;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
+import io.raftctl.service.budget.RequestMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,11 +92,14 @@ public record GrpcEntrance(
       RpcMethod<Q, A> method, Entrance entrance, ServerCall<Q, A> call, Metadata headers) {
     Credentials client = CallHeaders.credentials(call, headers);
     RequestReports.Running report = method.begin(reports, client);
-    Replies<A> replies = new Replies<>(call, entrance, headers, report);
+    GuardedCall<?, ?> guarded = call instanceof GuardedCall<?, ?> it ? it : null;
+    Cancellation cancellation = guarded == null ? new Cancellation() : guarded.cancellation();
+    Replies<A> replies = new Replies<>(call, entrance, headers, report, cancellation);
     try {
       Caller caller =
           CallHeaders.read(report.admitted(method.admit(access, client, entrance)), headers)
-              .withMemory(GuardedService.memoryOf(call));
+              .withMemory(guarded == null ? RequestMemory.UNLIMITED : guarded.memory())
+              .withCancellation(cancellation);
       boolean needsLeader = CallHeaders.requiresLeader(headers);
       if (needsLeader) {
         requirement.check();
@@ -167,11 +172,17 @@ public record GrpcEntrance(
     private final Entrance entrance;
     private final Metadata headers;
     private final RequestReports.Running report;
+    private final Cancellation cancellation;
     private boolean hasHeaders;
     private volatile boolean hasEnded;
 
     Replies(
-        ServerCall<?, A> call, Entrance entrance, Metadata headers, RequestReports.Running report) {
+        ServerCall<?, A> call,
+        Entrance entrance,
+        Metadata headers,
+        RequestReports.Running report,
+        Cancellation cancellation) {
+      this.cancellation = cancellation;
       this.report = report;
       this.call = call;
       this.headers = headers;
@@ -211,7 +222,9 @@ public record GrpcEntrance(
         call.close(Status.OK, new Metadata());
       } else {
         StatusRuntimeException error =
-            GrpcProblems.encode(failure, entrance, CallHeaders.isRecentEtcd(headers));
+            cancellation.isPastDeadline()
+                ? GuardedCall.PAST_DEADLINE.asRuntimeException()
+                : GrpcProblems.encode(failure, entrance, CallHeaders.isRecentEtcd(headers));
         report(error.getStatus().getCode(), failure);
         close(call, error);
       }
@@ -221,9 +234,12 @@ public record GrpcEntrance(
       report.end(GrpcProblems.label(code), failure);
     }
 
-    synchronized void abandon() {
-      hasEnded = true;
-      report(Status.Code.CANCELLED, null);
+    void abandon() {
+      synchronized (this) {
+        hasEnded = true;
+        report(call instanceof GuardedCall<?, ?> it ? it.abortCode() : Status.Code.CANCELLED, null);
+      }
+      cancellation.cancel();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.raftctl.server.grpc;
 
 import io.raftctl.api.Refusal;
 import io.raftctl.node.Node;
+import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Background;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
@@ -11,7 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Serves clients that require a leader, as in etcd. While this node knows no leader, their calls
 /// are refused. Their streams end when it has known none for some time. The clients then ask
-/// another node. Any thread may call.
+/// another node. A node whose disk has stalled counts as one without a leader, because it gets no
+/// new entries. Any thread may call.
 ///
 /// Until a node has caught up after its start, the calls wait for a leader instead. So watches
 /// outlast a restart of all members, as they do in etcd.
@@ -20,6 +22,8 @@ public final class LeaderRequirement {
 
   /// Streams end after this many checks in a row without a leader. Most elections take less time.
   private static final int CHECKS_WITHOUT_LEADER_MAX = 3;
+
+  private static final Duration BLOCKED_MAX = Duration.ofSeconds(3);
 
   private final Node node;
   private final Set<ReplyStream<?>> streams = ConcurrentHashMap.newKeySet();
@@ -37,7 +41,11 @@ public final class LeaderRequirement {
   }
 
   private boolean hasLostLeader() {
-    return node.hasCaughtUpOnce() && node.status().leader() == null;
+    NodeStatus now = node.status();
+    // The only member has nobody to whom its clients could turn.
+    boolean isCutOff =
+        node.blockedFor().compareTo(BLOCKED_MAX) > 0 && now.members().members().size() > 1;
+    return node.hasCaughtUpOnce() && (now.leader() == null || isCutOff);
   }
 
   public void add(ReplyStream<?> stream) {

@@ -189,9 +189,13 @@ public final class PeerAdmin implements Peers, AutoCloseable {
       Q request,
       Duration atMost,
       boolean isRepeatable) {
-    return channels
-        .call(address, method, request, CallHeaders.ofNode(served.node()), atMost, isRepeatable)
-        .exceptionallyCompose(no -> CompletableFuture.failedFuture(problem(node, address, no)));
+    CompletableFuture<A> call =
+        channels.call(
+            address, method, request, CallHeaders.ofNode(served.node()), atMost, isRepeatable);
+    CompletableFuture<A> reply =
+        call.exceptionallyCompose(no -> CompletableFuture.failedFuture(problem(node, address, no)));
+    var _ = reply.whenComplete((_, _) -> call.cancel(false));
+    return reply;
   }
 
   private static RuntimeException problem(String node, Address address, Throwable failure) {

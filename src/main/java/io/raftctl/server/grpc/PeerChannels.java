@@ -41,6 +41,8 @@ public final class PeerChannels implements AutoCloseable {
   /// The pause after a failed attempt to replace a connection.
   private static final Duration RENEWAL_PAUSE = Duration.ofSeconds(1);
 
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
+
   private final IoThread io;
   private final @Nullable TlsIdentity identity;
   private final ConcurrentMap<Address, Kept> kept = new ConcurrentHashMap<>();
@@ -58,6 +60,8 @@ public final class PeerChannels implements AutoCloseable {
 
     /// The attributes of the connection, once it has carried a request.
     private volatile Attributes transport = Attributes.EMPTY;
+
+    private volatile long answeredNanos = System.nanoTime();
 
     Kept(InetSocketAddress resolved) {
       this.resolved = resolved;
@@ -104,8 +108,9 @@ public final class PeerChannels implements AutoCloseable {
   /// sent again over a new one, provided that it is repeatable or has not left this node.
   ///
   /// @param isRepeatable whether the request may safely arrive twice
-  /// @return fails with a [StatusRuntimeException] if a node refuses ([NodeRefusal]), and with a
-  ///   [NoAnswerException] if no node answers
+  /// @return cancelling it cancels the call, and drops a request that still waits for its
+  ///   connection. It fails with a [StatusRuntimeException] if a node refuses ([NodeRefusal]), and
+  ///   with a [NoAnswerException] if no node answers
   public <Q, A> CompletableFuture<A> call(
       Address address,
       MethodDescriptor<Q, A> method,
@@ -118,6 +123,32 @@ public final class PeerChannels implements AutoCloseable {
     start(
         new Call<>(
             address, method, request, headers, deadline, isRepeatable, new Departure(), result));
+    return result;
+  }
+
+  /// Whether a request to the address would leave at once.
+  public boolean isConnected(Address address) {
+    Kept connection = current(address);
+    return connection != null && connection.isReady();
+  }
+
+  /// Like [#call], but the request is sent at once or never.
+  public <Q, A> CompletableFuture<A> callIfConnected(
+      Address address,
+      MethodDescriptor<Q, A> method,
+      Q request,
+      Metadata headers,
+      Duration timeout) {
+    Kept connection = current(address);
+    if (connection == null || !connection.isReady()) {
+      return CompletableFuture.failedFuture(new NoAnswerException(Status.UNAVAILABLE, false));
+    }
+    Deadline deadline = Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    CompletableFuture<A> result = new CompletableFuture<>();
+    send(
+        new Call<>(address, method, request, headers, deadline, false, new Departure(), result),
+        connection,
+        false);
     return result;
   }
 
@@ -151,7 +182,11 @@ public final class PeerChannels implements AutoCloseable {
             });
   }
 
-  private <Q, A> void send(Call<Q, A> call, Kept connection, boolean wasKept) {
+  /// @param mayReconnect whether a failure may be followed by an attempt over a new connection
+  private <Q, A> void send(Call<Q, A> call, Kept connection, boolean mayReconnect) {
+    if (call.result.isCancelled()) {
+      return;
+    }
     boolean wasReady = connection.isReady();
     CallOptions options =
         CallOptions.DEFAULT
@@ -160,6 +195,7 @@ public final class PeerChannels implements AutoCloseable {
             .withMaxInboundMessageSize(Integer.MAX_VALUE);
     // In the context of a client's call, the end of that call would cancel this one.
     Context outer = Context.ROOT.attach();
+    long sentNanos = System.nanoTime();
     try {
       ClientCall<Q, A> attempt = connection.channel.newCall(call.method, options);
       Metadata copy = new Metadata();
@@ -169,13 +205,15 @@ public final class PeerChannels implements AutoCloseable {
             @Override
             public void onMessage(A reply) {
               connection.transport = call.departure.transport;
+              connection.answeredNanos = System.nanoTime();
               call.result.complete(reply);
             }
 
             @Override
             public void onClose(Status status, Metadata trailers) {
               if (!call.result.isDone()) {
-                failed(call, status.asRuntimeException(trailers), connection, wasKept, wasReady);
+                failed(
+                    call, status.asRuntimeException(trailers), connection, mayReconnect, wasReady);
               }
             }
           },
@@ -183,9 +221,25 @@ public final class PeerChannels implements AutoCloseable {
       attempt.request(2);
       attempt.sendMessage(call.request);
       attempt.halfClose();
+      var _ =
+          call.result.whenComplete(
+              (_, _) -> {
+                if (call.result.isCancelled()) {
+                  attempt.cancel("the client has given up", null);
+                  if (wasReady && isSilent(connection, sentNanos)) {
+                    giveUp(call.address, connection);
+                  }
+                }
+              });
     } finally {
       Context.ROOT.detach(outer);
     }
+  }
+
+  /// Clients that give up early would otherwise keep a dead connection in use.
+  private static boolean isSilent(Kept connection, long sinceNanos) {
+    return connection.answeredNanos - sinceNanos < 0
+        && System.nanoTime() - sinceNanos > SILENCE_MAX.toNanos();
   }
 
   /// Drops the connection of a request without an answer. But opening a connection to a distant
@@ -194,7 +248,7 @@ public final class PeerChannels implements AutoCloseable {
       Call<?, ?> call,
       StatusRuntimeException failure,
       Kept connection,
-      boolean wasKept,
+      boolean mayReconnect,
       boolean wasReady) {
     if (NodeRefusal.is(failure)) {
       call.result.completeExceptionally(failure);
@@ -204,7 +258,7 @@ public final class PeerChannels implements AutoCloseable {
     if (!isLate || wasReady) {
       giveUp(call.address, connection);
     }
-    if (isLate || !wasKept || (call.departure.seen && !call.isRepeatable)) {
+    if (isLate || !mayReconnect || (call.departure.seen && !call.isRepeatable)) {
       call.result.completeExceptionally(
           new NoAnswerException(failure.getStatus(), call.departure.seen));
     } else {

@@ -14,7 +14,6 @@ import io.raftctl.proto.v1.OutcomeBatch;
 import io.raftctl.proto.v1.Refused;
 import io.raftctl.proto.v1.Unavailable;
 import io.raftctl.raft.Input.Consistency;
-import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.LazyMessage;
 import io.raftctl.service.Caller;
 import io.raftctl.service.CommandService;
@@ -129,11 +128,9 @@ final class SubmitStream implements RequestStream<CommandBatch> {
   public void onRequest(CommandBatch batch) {
     BatchMemory memory;
     try {
-      caller = caller.current();
-      if (!caller.permissions().allow(ClientRole.WRITE)
-          && !batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly)) {
-        caller.permissions().require(ClientRole.WRITE); // This ends the stream.
-      }
+      caller =
+          commands.admitBatch(
+              caller, () -> batch.getRequestsList().stream().allMatch(CommandRequest::getReadOnly));
       memory = takeMemory(batch);
     } catch (RequestException e) {
       refusal = e;

@@ -2,15 +2,17 @@ package io.raftctl.server.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -24,51 +26,36 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import io.raftctl.api.Problem;
+import io.raftctl.node.Cancellation;
 import io.raftctl.server.connection.Connection;
-import io.raftctl.server.connection.PieceSender;
-import io.raftctl.service.RequestException;
-import io.raftctl.service.budget.Budget;
-import io.raftctl.service.budget.Budget.Hold;
-import io.raftctl.service.budget.RequestMemory;
-import io.raftctl.service.budget.Share;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of HTTP/1.1. It reads a request, waits for the answer, writes it, and reads the
-/// next request. Only the thread that serves the connection uses the fields.
-///
-/// Reading a request has deadlines, so a slow or silent client occupies a connection only for a
-/// limited time. Each piece of an answer has a deadline too: a slow client gets the whole answer,
-/// but a client that does not read loses its connection.
-///
-/// A request may be refused before its end. The rest of it is then read and dropped for a limited
-/// time, because the client would lose the answer if the connection closed while it sends.
+/// One connection of HTTP/1.1. It runs one [RouteExchange] after the other. Only the thread that
+/// serves the connection uses the fields.
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close that fails ends the connection.
-final class HttpConnection extends ChannelDuplexHandler {
+final class HttpConnection extends ChannelDuplexHandler implements RouteExchange.Wire {
   private static final int LINE_BYTES_MAX = 4096;
-  private static final int HEAD_BYTES_MAX = 16_384;
   private static final int CHUNK_BYTES_MAX = 8192;
 
   private static final Duration HEAD_MAX = Duration.ofSeconds(10);
-  private static final Duration BODY_MAX = Duration.ofSeconds(30);
   private static final Duration IDLE_MAX = Duration.ofSeconds(60);
-  private static final Duration WRITE_MAX = Duration.ofSeconds(30);
-  private static final Duration DISCARD_MAX = Duration.ofSeconds(5);
 
-  private static final byte[] NO_BYTES = {};
+  /// A client such as `nc` closes its sending side within this time after its request, and still
+  /// reads. Nothing tells it from a client that has left.
+  private static final Duration HALF_CLOSE_MAX = Duration.ofMillis(100);
+
+  /// The time in which the first attempt of such a request may still leave the node.
+  private static final Duration FIRST_ATTEMPT_MAX = Duration.ofSeconds(1);
 
   private final Routes routes;
   private final Connection connection;
-  private final PieceSender sender;
 
   @SuppressWarnings("NullAway.Init") // Netty calls `handlerAdded` before all other methods.
   private ChannelHandlerContext ctx;
@@ -78,24 +65,24 @@ final class HttpConnection extends ChannelDuplexHandler {
   /// The data that the client sent before it had its answer.
   private final Queue<Object> early = new ArrayDeque<>();
 
+  /// Both are null between two requests.
   private @Nullable HttpRequest head;
-  private @Nullable RouteRequest decoded;
-  private @Nullable RequestMemory memory;
-  private byte[] body = NO_BYTES;
-  private int bodyBytes;
-  private int receivedSecond;
-  private boolean hasPlace;
+
+  private @Nullable RouteExchange exchange;
+
+  /// Whether the client sends more of the current request, up to a known end.
+  private boolean restFollows;
 
   /// Whether the connection takes another request after the current one.
   private boolean keepAlive;
 
-  /// The memory of the current request, or of its answer.
-  private final List<Hold> holds = new ArrayList<>(1);
+  /// The time at which the node had begun to work on the request.
+  private long dispatchedNanos;
 
+  private boolean isLongAnswer;
+  private boolean isStreamed;
+  private boolean hasInputEnded;
   private @Nullable Future<?> deadline;
-
-  /// Runs if the client closes the connection before it has the answer.
-  private Runnable disconnected = () -> {};
 
   private enum Step {
     READING,
@@ -106,13 +93,12 @@ final class HttpConnection extends ChannelDuplexHandler {
   private HttpConnection(Routes routes, Connection connection) {
     this.routes = routes;
     this.connection = connection;
-    this.sender = new PieceSender(connection);
   }
 
   /// Adds the handlers for HTTP/1.1 at the end of a connection's pipeline.
   static void addTo(ChannelPipeline pipeline, Routes routes, Connection connection) {
     pipeline.addLast(
-        new HttpServerCodec(LINE_BYTES_MAX, HEAD_BYTES_MAX, CHUNK_BYTES_MAX),
+        new HttpServerCodec(LINE_BYTES_MAX, RouteExchange.HEAD_BYTES_MAX, CHUNK_BYTES_MAX),
         new HttpConnection(routes, connection));
   }
 
@@ -120,25 +106,22 @@ final class HttpConnection extends ChannelDuplexHandler {
   public void handlerAdded(ChannelHandlerContext ctx) {
     this.ctx = ctx;
     closeAfter(HEAD_MAX);
-    connection.speak(this::endStalled);
-  }
-
-  private void endStalled() {
-    if (sender.hasStalled(false)) {
-      ctx.close();
-    } else if (step == Step.READING && connection.isInTheWay(receivedSecond)) {
-      refuse(HttpProblems.BUSY, true);
-    }
+    connection.speak(
+        () -> {
+          if (exchange != null) {
+            exchange.endIfStalled();
+          }
+        });
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
-    releaseMemory();
-    sender.abort();
     cancelDeadline();
     early.forEach(ReferenceCountUtil::release);
     early.clear();
-    disconnected.run();
+    if (exchange != null) {
+      exchange.close();
+    }
   }
 
   @Override
@@ -160,11 +143,13 @@ final class HttpConnection extends ChannelDuplexHandler {
       } else if (((HttpObject) message).decoderResult().isFailure()) {
         // Netty refuses some encodings by itself.
         boolean encoded = message instanceof HttpRequest request && isEncoded(request);
-        refuse(encoded ? HttpProblems.ENCODED : HttpProblems.MALFORMED, false);
+        refuseUnreadable(encoded ? HttpProblems.ENCODED : HttpProblems.MALFORMED);
       } else if (message instanceof HttpRequest request) {
         begin(request);
-      } else if (message instanceof HttpContent content) {
-        take(content);
+      } else if (message instanceof HttpContent content && exchange != null) {
+        restFollows = !(content instanceof LastHttpContent);
+        exchange.take(content.content(), !restFollows);
+        dispatchedNanos = System.nanoTime();
       }
     } finally {
       ReferenceCountUtil.release(message);
@@ -173,75 +158,21 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private void begin(HttpRequest request) {
     head = request;
-    receivedSecond = connection.second();
-    closeAfter(BODY_MAX);
-    hasPlace = connection.findPlace();
-    connection.setBusy(true);
-    boolean restFollows = !HttpUtil.is100ContinueExpected(request);
+    cancelDeadline();
     if (request.protocolVersion().majorVersion() != 1) {
-      refuse(HttpProblems.MALFORMED, false);
+      refuseUnreadable(HttpProblems.MALFORMED);
     } else if (isEncoded(request)) {
-      refuse(HttpProblems.ENCODED, false);
-    } else if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(Problem.tooLarge(routes.commandBytesMax()), restFollows);
+      refuseUnreadable(HttpProblems.ENCODED);
     } else {
-      admit(request, restFollows);
+      restFollows = !HttpUtil.is100ContinueExpected(request);
+      keepAlive = HttpUtil.isKeepAlive(request);
+      exchange = new RouteExchange(routes, connection, this);
+      exchange.begin(
+          request,
+          HttpUtil.getContentLength(request, 0L) > 0
+              || HttpUtil.isTransferEncodingChunked(request));
+      connection.setBusy(true);
     }
-  }
-
-  /// Checks the client and the budget before any of the body is kept.
-  private void admit(HttpRequest request, boolean restFollows) {
-    try {
-      decoded =
-          RouteRequest.of(
-              request,
-              PortTls.session(ctx.pipeline()) != null,
-              RequestClient.of(ctx.channel(), request.headers()),
-              action -> ctx.executor().execute(() -> watch(action)));
-    } catch (IllegalArgumentException badEscapes) {
-      refuse(HttpProblems.MALFORMED, restFollows);
-      return;
-    }
-    long length = HttpUtil.getContentLength(request, 0L);
-    boolean hasBody = length > 0 || HttpUtil.isTransferEncodingChunked(request);
-    RouteResponse denied = hasBody ? routes.refuseHead(decoded) : null;
-    if (denied != null) {
-      refuse(denied, restFollows);
-    } else if (!makeRoom(length)) {
-      refuse(HttpProblems.BUSY, restFollows);
-    } else if (!restFollows) {
-      ctx.writeAndFlush(
-          new DefaultFullHttpResponse(
-              HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
-    }
-  }
-
-  /// Enough for the largest legal command with its escapes in JSON, and some reserve.
-  static int bodyBytesMax(int commandBytesMax) {
-    return 4 * commandBytesMax + (64 << 10);
-  }
-
-  /// Lets the body have this many bytes, if the budget has room. A body that announces its length
-  /// gets all its memory at once, so that uploads do not each hold a part and all fail.
-  private boolean makeRoom(long bytes) {
-    if (bytes <= body.length) {
-      return true;
-    }
-    int size =
-        (int)
-            Math.min(
-                Math.max(bytes, 2L * body.length),
-                Math.max(bytes, bodyBytesMax(routes.commandBytesMax())));
-    boolean hasRoom = tryTake(Share.REQUESTS, size - body.length);
-    if (hasRoom) {
-      body = Arrays.copyOf(body, size);
-    }
-    return hasRoom;
-  }
-
-  private boolean tryTake(Share share, long bytes) {
-    Hold hold = connection.account().tryTake(share, bytes);
-    return hold != null && holds.add(hold);
   }
 
   private static boolean isEncoded(HttpRequest request) {
@@ -250,216 +181,156 @@ final class HttpConnection extends ChannelDuplexHandler {
         && !(encodings.size() == 1 && encodings.getFirst().equalsIgnoreCase("chunked"));
   }
 
-  private void take(HttpContent content) {
-    ByteBuf bytes = content.content();
-    int count = bytes.readableBytes();
-    boolean isLast = content instanceof LastHttpContent;
-    if (bodyBytes + count > bodyBytesMax(routes.commandBytesMax())) {
-      refuse(Problem.tooLarge(routes.commandBytesMax()), !isLast);
-    } else if (!makeRoom(bodyBytes + count)) {
-      refuse(HttpProblems.BUSY, !isLast);
+  /// The end of such a request is unknown.
+  private void refuseUnreadable(Problem reason) {
+    restFollows = false;
+    exchange = exchange == null ? new RouteExchange(routes, connection, this) : exchange;
+    exchange.refuse(reason);
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+    if (event instanceof ChannelInputShutdownEvent) {
+      endInput();
     } else {
-      bytes.readBytes(body, bodyBytes, count);
-      bodyBytes += count;
-      receivedSecond = connection.second();
-      if (isLast) {
-        dispatch();
+      super.userEventTriggered(ctx, event);
+    }
+  }
+
+  /// The client has left, or has closed only its sending side. It gets the response in any case.
+  private void endInput() {
+    hasInputEnded = true;
+    if (step != Step.ANSWERING || isLongAnswer || exchange == null || head == null) {
+      ctx.close();
+    } else if (!head.method().equals(HttpMethod.GET)) {
+      Cancellation cancellation = exchange.cancellation();
+      if (System.nanoTime() - dispatchedNanos > HALF_CLOSE_MAX.toNanos()) {
+        cancellation.cancel();
+      } else {
+        cancellation.forbidRetries();
+        ctx.executor()
+            .schedule(cancellation::cancel, FIRST_ATTEMPT_MAX.toNanos(), TimeUnit.NANOSECONDS);
       }
     }
   }
 
-  private void dispatch() {
-    HttpRequest request = head;
-    if (request == null || decoded == null) {
-      return;
+  @Override
+  public Channel channel() {
+    return ctx.channel();
+  }
+
+  @Override
+  public boolean isOpen() {
+    return ctx.channel().isActive();
+  }
+
+  @Override
+  public void setPaused(boolean isPaused) {
+    ctx.channel().config().setAutoRead(!isPaused);
+  }
+
+  @Override
+  public void sendContinue() {
+    if (head != null && HttpUtil.is100ContinueExpected(head)) {
+      restFollows = true;
+      ctx.writeAndFlush(
+          new DefaultFullHttpResponse(
+              HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
     }
+  }
+
+  /// Reading goes on, because Netty notices only then that the client has left.
+  @Override
+  public void onDispatch() {
     step = Step.ANSWERING;
-    cancelDeadline();
-    ctx.channel().config().setAutoRead(false); // The next request waits until this one is answered.
-    byte[] bytes = bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes);
-    body = NO_BYTES;
-    keepAlive = HttpUtil.isKeepAlive(request);
-    memory = new RequestMemory(connection.account());
-    routes.handle(
-        decoded.with(bytes, memory), response -> ctx.executor().execute(() -> answer(response)));
+    ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
   }
 
-  /// Runs the action when the client closes the connection. Netty notices this only while it reads
-  /// from the connection, so reading continues.
-  private void watch(Runnable onDisconnect) {
-    if (step == Step.ANSWERING) {
-      disconnected = onDisconnect;
-      ctx.channel().config().setAutoRead(early.isEmpty());
-    }
-  }
-
-  private void answer(RouteResponse response) {
-    releaseBody();
-    RouteResponse.Stream stream = response.stream();
-    if (stream != null) {
-      awaitMemory(response, stream);
-    } else if (ctx.channel().isActive()) {
-      disconnected = () -> {};
-      ctx.write(head(response, keepAlive));
-      finish(response.body());
-    }
-  }
-
-  private void awaitMemory(RouteResponse response, RouteResponse.Stream stream) {
-    Runnable start = () -> startStream(response, stream);
-    RouteResponse.Memory needed = response.memory();
-    if (needed == null || memory == null || memory.hasRead()) {
-      start.run();
-    } else if (needed.share() == Share.READS) {
-      var _ = memory.awaitRead(needed.bytes()).thenRunAsync(start, ctx.executor());
-    } else if (hasPlace && tryTake(needed.share(), needed.bytes())) {
-      start.run();
-    } else {
-      stream.close();
-      disconnected.run();
-      answer(routes.refusal(new RequestException(HttpProblems.BUSY)));
-    }
-  }
-
-  private void startStream(RouteResponse response, RouteResponse.Stream stream) {
-    boolean isHead = head != null && head.method().equals(HttpMethod.HEAD);
-    if (isHead || !ctx.channel().isActive()) {
-      stream.close();
-    }
-    if (ctx.channel().isActive()) {
-      // HTTP/1.0 has no chunks, so there the end of the connection marks the end of the body.
-      boolean chunked = head == null || head.protocolVersion().equals(HttpVersion.HTTP_1_1);
-      keepAlive &= chunked;
-      HttpResponse first = statusLine(response);
-      first.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-      first.headers().set(HttpHeaderNames.CONNECTION, keepAlive ? "keep-alive" : "close");
-      HttpUtil.setTransferEncodingChunked(first, chunked);
-      Thread.ofVirtual()
-          .name("stream")
-          .start(() -> stream(first, isHead ? _ -> {} : stream, chunked));
-    }
-  }
-
-  /// Writes the rest of a body. A short one needs no memory of the budget, so that probes are
-  /// always answered.
-  private void finish(byte[] rest) {
-    ByteBuf data = Unpooled.wrappedBuffer(rest);
-    if (rest.length > Budget.SMALL_BYTES) {
-      sender.send(
-          new BodyPieces(
-              data,
-              piece -> ctx.writeAndFlush(new DefaultHttpContent(piece)),
-              isSent -> closeUnless(isSent, () -> finish(NO_BYTES))));
-      return;
-    }
-    ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(data));
-    if (!written.isDone()) {
-      closeAfter(WRITE_MAX);
-    }
-    written.addListener(_ -> closeUnless(written.isSuccess(), this::answered));
-  }
-
-  private void closeUnless(boolean isSent, Runnable next) {
-    if (isSent) {
-      next.run();
-    } else {
+  @Override
+  public void onLongAnswer() {
+    isLongAnswer = true;
+    if (hasInputEnded) {
       ctx.close();
     }
   }
 
-  /// Called once the answer is sent. Reads the next request, or closes the connection.
-  private void answered() {
-    disconnected = () -> {};
-    releaseMemory();
+  /// No more requests are read from this connection.
+  @Override
+  public void refuse(HttpResponse response, byte[] body) {
+    step = Step.DISCARDING;
+    keepAlive = false;
+    setPaused(false);
+    closeAfter(RouteExchange.DISCARD_MAX);
+    var _ = writeHead(response, false);
+    ChannelFuture written = writeLast(Unpooled.wrappedBuffer(body));
+    if (!restFollows) {
+      written.addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  @Override
+  public boolean writeHead(HttpResponse response, boolean streams) {
+    isStreamed = streams;
+    boolean isChunked =
+        streams && head != null && head.protocolVersion().equals(HttpVersion.HTTP_1_1);
+    // HTTP/1.0 has no chunks, so there the end of the connection marks the end of the body.
+    keepAlive &= isChunked || !streams;
+    response.headers().set(HttpHeaderNames.CONNECTION, keepAlive ? "keep-alive" : "close");
+    HttpUtil.setTransferEncodingChunked(response, isChunked);
+    ctx.write(response);
+    if (streams) {
+      ctx.flush();
+    }
+    return isChunked;
+  }
+
+  /// The codec would make a chunk of each piece, so the pieces of a [StreamedBody] bypass it.
+  @Override
+  public ChannelFuture writeBody(ByteBuf piece) {
+    ChannelHandlerContext codec = isStreamed ? ctx.pipeline().context(HttpServerCodec.class) : null;
+    return codec == null
+        ? ctx.writeAndFlush(new DefaultHttpContent(piece))
+        : codec.writeAndFlush(piece);
+  }
+
+  @Override
+  public ChannelFuture writeLast(ByteBuf rest) {
+    return ctx.writeAndFlush(new DefaultLastHttpContent(rest));
+  }
+
+  /// Reads the next request, or closes the connection.
+  @Override
+  public void onAnswered() {
     if (!keepAlive) {
       ctx.close();
       return;
     }
     step = Step.READING;
     head = null;
-    decoded = null;
+    exchange = null;
+    isLongAnswer = false;
     connection.setBusy(false);
     closeAfter(IDLE_MAX);
+    ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+    setPaused(false);
     while (step != Step.ANSWERING && !early.isEmpty()) {
       accept(early.remove());
     }
-    ctx.channel().config().setAutoRead(step != Step.ANSWERING);
-  }
-
-  /// Writes a body piece by piece, on a thread of its own.
-  private void stream(HttpResponse first, RouteResponse.Stream stream, boolean chunked) {
-    ChannelHandlerContext codec = ctx.pipeline().context(HttpServerCodec.class);
-    if (codec == null) { // The connection is closed.
-      stream.close();
-      return;
-    }
-    ctx.writeAndFlush(first);
-    try {
-      stream.writeTo(new StreamedBody(codec, sender, chunked));
-      ctx.executor().execute(() -> finish(NO_BYTES));
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      ctx.close(); // The last chunk is missing, so the client sees that the body is incomplete.
+    if (!early.isEmpty()) {
+      setPaused(true);
+    } else if (hasInputEnded) {
+      endInput();
     }
   }
 
-  /// Answers without handling the request, and reads no more requests from this connection.
-  ///
-  /// @param restFollows whether the client still sends the rest of the request, up to a known end
-  private void refuse(Problem refusal, boolean restFollows) {
-    refuse(routes.refusal(new RequestException(refusal)), restFollows);
-  }
-
-  private void refuse(RouteResponse response, boolean restFollows) {
-    step = Step.DISCARDING;
-    releaseMemory();
-    closeAfter(DISCARD_MAX);
-    ctx.write(head(response, false));
-    ByteBuf reason = Unpooled.wrappedBuffer(response.body());
-    ChannelFuture written = ctx.writeAndFlush(new DefaultLastHttpContent(reason));
-    if (!restFollows) {
-      written.addListener(ChannelFutureListener.CLOSE);
-    }
-  }
-
-  /// The head of a response whose length is known.
-  private static HttpResponse head(RouteResponse response, boolean keepAlive) {
-    HttpResponse head = statusLine(response);
-    if (response.status() != HttpResponseStatus.NO_CONTENT.code()) {
-      head.headers().set(HttpHeaderNames.CONTENT_TYPE, response.contentType());
-      head.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
-    }
-    response.headers().forEach((name, value) -> head.headers().set(name, value));
-    if (response.contentType().equals(RouteResponse.HTML)) {
-      // A site that shows the page inside its own could make a visitor click on buttons in it.
-      head.headers().set(HttpHeaderNames.CONTENT_SECURITY_POLICY, "frame-ancestors 'none'");
-    }
-    head.headers().set(HttpHeaderNames.CONNECTION, keepAlive ? "keep-alive" : "close");
-    return head;
-  }
-
-  private static HttpResponse statusLine(RouteResponse response) {
-    return new DefaultHttpResponse(
-        HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
-  }
-
-  private void releaseMemory() {
-    releaseBody();
-    if (memory != null) {
-      memory.close();
-      memory = null;
-    }
-  }
-
-  private void releaseBody() {
-    holds.forEach(Hold::close);
-    holds.clear();
-    body = NO_BYTES;
-    bodyBytes = 0;
+  @Override
+  public void abort() {
+    ctx.close();
   }
 
   private void closeAfter(Duration time) {
     cancelDeadline();
-    deadline = ctx.executor().schedule((Runnable) ctx::close, time.toNanos(), TimeUnit.NANOSECONDS);
+    deadline = ctx.executor().schedule(this::abort, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void cancelDeadline() {

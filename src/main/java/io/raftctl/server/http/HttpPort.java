@@ -41,7 +41,7 @@ public record HttpPort(Channel channel) implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    channel.pipeline().addLast(new TlsGate(tls));
+                    channel.pipeline().addLast(new TlsGate(tls, false));
                     HttpConnection.addTo(
                         channel.pipeline(),
                         routes,

@@ -2,27 +2,20 @@ package io.raftctl.server.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.grpc.Attributes;
-import io.grpc.Grpc;
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiationEvent;
-import io.grpc.netty.InternalProtocolNegotiator;
-import io.grpc.netty.InternalProtocolNegotiators;
-import io.grpc.netty.ProtocolNegotiationEvent;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcCalls;
 import io.raftctl.server.connection.GrpcMethods;
+import io.raftctl.transport.grpc.bypass.SharedPort;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,18 +23,16 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Lets gRPC and HTTP/1.1 share one port by the first bytes of each connection.
+/// Lets HTTP/2 and HTTP/1.1 share one port by the first bytes of each connection.
 ///
-/// A connection of gRPC begins with the preface of HTTP/2, one of HTTP/1.1 with the capital letters
-/// of the method. Other connections are closed without an answer. So are connections that send
-/// nothing in time.
-public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNegotiator {
+/// A connection of HTTP/2 begins with its preface, and one of HTTP/1.1 with the capital letters of
+/// the method. Other connections are closed without an answer. So are connections that send nothing
+/// in time.
+public final class PortSniffer {
   private static final byte[] HTTP2_PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
   private static final int TELLING_BYTES = 4;
 
-  private final InternalProtocolNegotiator.ProtocolNegotiator grpc =
-      InternalProtocolNegotiators.serverPlaintext();
   private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final Routes routes;
   private final PortTls tls;
@@ -63,14 +54,11 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
     this.firstBytesMax = firstBytesMax;
   }
 
-  @Override
-  public AsciiString scheme() {
-    return grpc.scheme();
-  }
-
-  @Override
-  public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-    return new Sniffer(handler);
+  /// Makes this object decide about each connection of the server.
+  public NettyServerBuilder install(NettyServerBuilder server) {
+    return SharedPort.share(server, Sniffer::new)
+        .flowControlWindow(GrpcCalls.FIRST_WINDOW_BYTES)
+        .maxInboundMetadataSize(RouteExchange.HEAD_BYTES_MAX);
   }
 
   /// Closes all connections.
@@ -79,14 +67,9 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
     var _ = open.newCloseFuture().awaitUninterruptibly(500, TimeUnit.MILLISECONDS);
   }
 
-  @Override
-  public void close() {
-    grpc.close();
-  }
-
   private enum Guess {
     WAIT,
-    GRPC,
+    HTTP2,
     HTTP,
     GARBAGE
   }
@@ -99,7 +82,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
       same++;
     }
     if (same == HTTP2_PREFACE.length) {
-      return Guess.GRPC;
+      return Guess.HTTP2;
     }
     if (same == length) {
       return Guess.WAIT; // The bytes so far match the preface.
@@ -118,23 +101,19 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
   @SuppressWarnings(
       "FutureReturnValueIgnored") // If a close fails, the connection is closed already.
   private final class Sniffer extends ByteToMessageDecoder {
-    private final GrpcHttp2ConnectionHandler grpcHandler;
+    private final SharedPort.Handshake handshake;
     private @Nullable Connection connection;
-
-    /// The event that gRPC sent to this handler. It is sent again to gRPC's own handler, which is
-    /// added to the pipeline later.
-    private @Nullable ProtocolNegotiationEvent start;
 
     private @Nullable Future<?> deadline;
 
-    Sniffer(GrpcHttp2ConnectionHandler grpcHandler) {
-      this.grpcHandler = grpcHandler;
+    Sniffer(SharedPort.Handshake handshake) {
+      this.handshake = handshake;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
       open.add(ctx.channel()); // It leaves the group when it is closed.
-      ctx.pipeline().addBefore(ctx.name(), null, new TlsGate(tls));
+      ctx.pipeline().addBefore(ctx.name(), null, new TlsGate(tls, true));
       deadline =
           ctx.executor()
               .schedule((Runnable) ctx::close, firstBytesMax.toNanos(), TimeUnit.NANOSECONDS);
@@ -150,9 +129,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-      if (event instanceof ProtocolNegotiationEvent negotiation) {
-        start = negotiation;
-      } else {
+      if (!handshake.keep(event)) {
         super.userEventTriggered(ctx, event);
       }
     }
@@ -161,7 +138,7 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
       switch (guess(in)) {
         case WAIT -> {}
-        case GRPC -> becomeGrpc(ctx);
+        case HTTP2 -> becomeHttp2(ctx);
         case HTTP -> becomeHttp(ctx);
         case GARBAGE -> {
           in.skipBytes(in.readableBytes());
@@ -170,20 +147,17 @@ public final class PortSniffer implements InternalProtocolNegotiator.ProtocolNeg
       }
     }
 
-    private void becomeGrpc(ChannelHandlerContext ctx) {
+    private void becomeHttp2(ChannelHandlerContext ctx) {
       SSLSession session = PortTls.session(ctx.pipeline());
-      GrpcCalls calls = new GrpcCalls(requireNonNull(connection), grpcHandler, methods, session);
-      ctx.pipeline().addAfter(ctx.name(), null, grpc.newHandler(grpcHandler));
-      if (start != null) {
-        Attributes.Builder known =
-            InternalProtocolNegotiationEvent.getAttributes(start).toBuilder();
-        known.set(GrpcCalls.KEY, calls);
-        if (session != null) { // Lets the services see the certificate of the client.
-          known.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
-        }
-        ctx.fireUserEventTriggered(
-            InternalProtocolNegotiationEvent.withAttributes(start, known.build()));
-      }
+      Connection known = requireNonNull(connection);
+      known.speak(
+          new GrpcCalls(
+              known,
+              handshake,
+              ctx,
+              methods,
+              session,
+              stream -> Http2Request.serve(stream, routes, known)));
       ctx.pipeline().remove(this); // This passes on the bytes that were kept.
     }
 

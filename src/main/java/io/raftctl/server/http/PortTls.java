@@ -6,7 +6,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import io.raftctl.security.TlsFailure;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.TlsVersion;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.transport.grpc.RateLimitedLog;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetSocketAddress;
@@ -42,11 +42,11 @@ public final class PortTls {
   public static PortTls of(
       TlsIdentity identity,
       boolean asksForCertificates,
-      TlsVersion lowest,
+      TlsProtocols protocols,
       boolean alsoPlain,
       Consumer<String> log) {
     return new PortTls(
-        new TlsConnections(identity, asksForCertificates, lowest, log), alsoPlain, log);
+        new TlsConnections(identity, asksForCertificates, protocols, log), alsoPlain, log);
   }
 
   /// For a port that uses plain text only.
@@ -84,11 +84,11 @@ public final class PortTls {
   /// Begins TLS on a connection.
   ///
   /// @throws IllegalStateException if the port does not accept TLS
-  SslHandler handler(ChannelHandlerContext ctx) {
+  SslHandler handler(ChannelHandlerContext ctx, boolean hasHttp2) {
     if (secured == null) {
       throw new IllegalStateException("this port has no certificate");
     }
-    SslHandler handler = secured.begin(ctx);
+    SslHandler handler = secured.begin(ctx, hasHttp2);
     handler
         .handshakeFuture()
         .addListener(

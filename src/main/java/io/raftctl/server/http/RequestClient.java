@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out which client has sent a request of HTTP/1.1.
+/// Finds out which client has sent an HTTP request.
 public final class RequestClient {
   private static final String COOKIE = "raftctl-token";
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.raftctl.node.Cancellation;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.budget.RequestMemory;
@@ -24,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 /// @param provenance the origin of the request
 /// @param client the credentials of the client
 /// @param headers those of [#HEADERS] that are given
-/// @param body at most [HttpConnection#bodyBytesMax] bytes; never changed
+/// @param body at most [RequestBody#bytesMax] bytes; never changed
 /// @param onDisconnect takes an action that runs if the client closes the connection before it has
 ///   the whole answer. Used only for answers that may take very long, because a client that closes
 ///   only its sending side then gets no answer
 /// @param memory the part of the node's budget that the answer may use
+/// @param cancellation whether the client has given up
 @SuppressWarnings("ArrayRecordComponent") // Requests are never compared.
 public record RouteRequest(
     String method,
@@ -40,10 +42,17 @@ public record RouteRequest(
     Map<String, String> headers,
     byte[] body,
     Consumer<Runnable> onDisconnect,
-    RequestMemory memory) {
+    RequestMemory memory,
+    Cancellation cancellation) {
   /// The request headers that are passed on to the routes.
   private static final List<String> HEADERS =
-      List.of("If-Match", "If-None-Match", "Last-Event-ID", "Prefer", "Grpc-Metadata-Hasleader");
+      List.of(
+          "If-Match",
+          "If-None-Match",
+          "Last-Event-ID",
+          "Prefer",
+          "Grpc-Metadata-Hasleader",
+          "Grpc-Timeout");
 
   /// Decodes the path strictly: two keys of the store must not become the same one.
   ///
@@ -88,13 +97,24 @@ public record RouteRequest(
         headers,
         new byte[0],
         onDisconnect,
-        RequestMemory.UNLIMITED);
+        RequestMemory.UNLIMITED,
+        Cancellation.NEVER);
   }
 
   /// The request that has this head.
-  public RouteRequest with(byte[] whole, RequestMemory limited) {
+  public RouteRequest with(byte[] whole, RequestMemory limited, Cancellation ofClient) {
     return new RouteRequest(
-        method, path, query, repeated, provenance, client, headers, whole, onDisconnect, limited);
+        method,
+        path,
+        query,
+        repeated,
+        provenance,
+        client,
+        headers,
+        whole,
+        onDisconnect,
+        limited,
+        ofClient);
   }
 
   /// The route as `GET /path`. HEAD has the route of GET; the connection leaves out the body.

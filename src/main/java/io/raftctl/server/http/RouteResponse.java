@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// An HTTP response.
 ///
 /// @param body the whole body; empty if there is a `stream`
-/// @param headers the headers beside those that each response has; not sent if there is a `stream`
+/// @param headers the headers beside those that each response has
 /// @param stream writes the body piece by piece, on a thread that may block. A failure closes the
 ///   connection, so that the client sees that the body is incomplete
 /// @param memory the part of the budget that the `stream` needs while it runs

@@ -23,6 +23,11 @@ public interface Routes {
     return CommandSize.DEFAULT_BYTES_MAX;
   }
 
+  /// The answer to a request whose body is refused.
+  default RouteResponse refusal(RouteRequest head, RequestException reason) {
+    return refusal(reason);
+  }
+
   /// The answer to a request that was not read completely.
   default RouteResponse refusal(RequestException reason) {
     return HttpProblems.json(reason);

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
 import io.raftctl.server.connection.PieceSender;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -15,15 +14,15 @@ import java.util.concurrent.BlockingQueue;
 /// A response body of unknown length. A write blocks while the client does not take more, so a slow
 /// client costs one virtual thread and one piece.
 ///
-/// Each write is one chunk of HTTP, however long it is, because some clients of etcd parse each
-/// chunk as one message. The codec would make a chunk of each piece, so the pieces bypass it.
+/// Over HTTP/1.1, each write is one chunk, however long it is, because some clients of etcd parse
+/// each chunk as one message.
 final class StreamedBody extends ResponseBody {
   /// Short writes do not wait until they are sent, up to this sum.
   private static final int UNSENT_BYTES_MAX = 8 << 10;
 
   private static final byte[] CHUNK_END = "\r\n".getBytes(US_ASCII);
 
-  private final ChannelHandlerContext ctx;
+  private final RouteExchange.Wire wire;
   private final PieceSender sender;
   private final boolean chunked;
   private int unsentBytes;
@@ -33,10 +32,9 @@ final class StreamedBody extends ResponseBody {
 
   private byte[] chunkHead = {};
 
-  /// @param ctx the context of the codec, whose writes go to the handlers before it
-  /// @param chunked false for HTTP/1.0
-  StreamedBody(ChannelHandlerContext ctx, PieceSender sender, boolean chunked) {
-    this.ctx = ctx;
+  /// @param chunked false for HTTP/1.0 and HTTP/2
+  StreamedBody(RouteExchange.Wire wire, PieceSender sender, boolean chunked) {
+    this.wire = wire;
     this.sender = sender;
     this.chunked = chunked;
   }
@@ -63,12 +61,18 @@ final class StreamedBody extends ResponseBody {
             ByteBuffer.wrap(bytes, from, length),
             ByteBuffer.wrap(CHUNK_END, 0, chunked && chunkLeft == 0 ? CHUNK_END.length : 0));
     chunkHead = new byte[0];
-    if (!ctx.channel().isActive()) {
+    if (!wire.isOpen()) {
       throw new IOException("the client is gone");
     }
     if (data.readableBytes() <= UNSENT_BYTES_MAX - unsentBytes) {
       unsentBytes += data.readableBytes();
-      var _ = ctx.writeAndFlush(Unpooled.copiedBuffer(data));
+      ByteBuf copy = Unpooled.copiedBuffer(data);
+      wire.channel()
+          .eventLoop()
+          .execute(
+              () -> {
+                var _ = wire.writeBody(copy);
+              });
     } else {
       send(data);
       unsentBytes = 0;
@@ -77,8 +81,9 @@ final class StreamedBody extends ResponseBody {
 
   private void send(ByteBuf data) throws IOException {
     BlockingQueue<Boolean> isSent = new ArrayBlockingQueue<>(1);
-    ctx.executor()
-        .execute(() -> sender.send(new BodyPieces(data, ctx::writeAndFlush, isSent::add)));
+    wire.channel()
+        .eventLoop()
+        .execute(() -> sender.send(new BodyPieces(data, wire::writeBody, isSent::add)));
     try {
       if (!isSent.take()) {
         throw new IOException("the client is gone, or does not read");

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftctl.security.TlsIdentity;
-import io.raftctl.security.TlsVersion;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.netty.NettyTls;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.transport.grpc.RateLimitedLog;
@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSession;
 final class TlsConnections {
   private final TlsIdentity identity;
   private final boolean asks;
-  private final TlsVersion lowest;
+  private final TlsProtocols protocols;
   private final RateLimitedLog log;
 
   /// Each connection is here from the end of its handshake until it is closed.
@@ -33,21 +33,22 @@ final class TlsConnections {
 
   /// The context for new connections, while the files of the identity stay the same. A new context
   /// resumes no earlier session, in which a client would not have to show its certificate again.
-  private record Context(int version, SslContext tls) {}
+  private record Context(int version, boolean hasHttp2, SslContext tls) {}
 
   /// @param asks whether clients may show a certificate
   /// @param log takes a line when a connection is closed, at a limited rate
-  TlsConnections(TlsIdentity identity, boolean asks, TlsVersion lowest, Consumer<String> log) {
+  TlsConnections(TlsIdentity identity, boolean asks, TlsProtocols protocols, Consumer<String> log) {
     this.identity = identity;
     this.asks = asks;
-    this.lowest = lowest;
+    this.protocols = protocols;
     this.log = new RateLimitedLog(log, PortTls.LOGGED_REFUSALS_MAX);
-    this.context = newContext();
+    this.context = newContext(true);
     identity.onNewAuthorities(() -> open.forEach(this::closeIfDistrusted));
   }
 
-  private Context newContext() {
-    return new Context(identity.version(), NettyTls.server(identity, asks, lowest));
+  private Context newContext(boolean hasHttp2) {
+    return new Context(
+        identity.version(), hasHttp2, NettyTls.server(identity, asks, protocols, hasHttp2));
   }
 
   TlsIdentity identity() {
@@ -55,10 +56,10 @@ final class TlsConnections {
   }
 
   /// Begins TLS on a connection.
-  SslHandler begin(ChannelHandlerContext ctx) {
+  SslHandler begin(ChannelHandlerContext ctx, boolean hasHttp2) {
     Context used = context;
-    if (used.version != identity.version()) {
-      used = newContext();
+    if (used.version != identity.version() || used.hasHttp2 != hasHttp2) {
+      used = newContext(hasHttp2);
       context = used;
     }
     int version = used.version;

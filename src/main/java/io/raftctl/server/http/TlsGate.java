@@ -8,7 +8,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http2.Http2Error;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.service.RequestException;
 import java.util.Arrays;
@@ -31,9 +30,12 @@ final class TlsGate extends ByteToMessageDecoder {
   private static final String HINT = "give --tls-ca, --tls-cert and --tls-key, or use https";
 
   private final PortTls tls;
+  private final boolean hasHttp2;
   private boolean refused;
 
-  TlsGate(PortTls tls) {
+  /// @param hasHttp2 whether the port serves HTTP/2 beside HTTP/1.1
+  TlsGate(PortTls tls, boolean hasHttp2) {
+    this.hasHttp2 = hasHttp2;
     this.tls = tls;
   }
 
@@ -46,7 +48,7 @@ final class TlsGate extends ByteToMessageDecoder {
     byte first = in.getByte(in.readerIndex());
     boolean handshake = first == HANDSHAKE;
     if (handshake && tls.acceptsTls()) {
-      ctx.pipeline().addAfter(ctx.name(), null, tls.handler(ctx));
+      ctx.pipeline().addAfter(ctx.name(), null, tls.handler(ctx, hasHttp2));
       ctx.pipeline().remove(this); // This passes on the bytes that were kept.
     } else if (!handshake && tls.acceptsPlainText()) {
       ctx.pipeline().remove(this);
@@ -100,7 +102,7 @@ final class TlsGate extends ByteToMessageDecoder {
         .writeByte(0)
         .writeInt(0)
         .writeInt(Integer.MAX_VALUE) // The last stream id. Clients would retry later streams.
-        .writeInt((int) Http2Error.INADEQUATE_SECURITY.code())
+        .writeInt(0xc) // INADEQUATE_SECURITY
         .writeBytes(reason);
   }
 }

@@ -1,14 +1,14 @@
-/// HTTP/1.1 and gRPC on one port.
+/// The HTTP routes and gRPC on one port.
 ///
 /// ```
-///   connection --> PortSniffer --preface of HTTP/2--> gRPC's own handlers
-///                       |
-///                       +------capital letters------> HttpConnection --RouteRequest--> Routes
-///                       |                                            <--RouteResponse--
-///                       +------anything else--------> closed
+/// PortSniffer --preface of HTTP/2--> GrpcCalls --other streams--> Http2Request --+
+///      |                                                                         v
+///      +------capital letters------> HttpConnection --------------------> RouteExchange --> Routes
+///      |
+///      +------anything else--------> closed
 /// ```
 ///
-/// Read [PortSniffer] first, then [HttpConnection]. They handle bytes, limits and deadlines;
+/// Read [PortSniffer] first, then [RouteExchange]. They handle bytes, limits and deadlines;
 /// `server.routes` answers the requests.
 @NullMarked
 package io.raftctl.server.http;

@@ -43,7 +43,7 @@ public record AdminRoutes(
   public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
     JsonRequest json = request.json("target", "timeoutMillis");
     return admin
-        .transfer(json.node("target"), json.timeout())
+        .transfer(json.node("target"), json.timeout(), caller.cancellation())
         .thenApply(target -> ok(Map.of("target", target)));
   }
 
@@ -53,7 +53,7 @@ public record AdminRoutes(
     MemberRequest change =
         MemberRequest.of(
             json.pairs("add"), json.words("promote"), json.words("remove"), json.flag("vote"));
-    Blocking.await(members.change(change, json.timeout()));
+    Blocking.await(members.change(change, json.timeout(), caller.cancellation()));
     return ok(members.list().json());
   }
 

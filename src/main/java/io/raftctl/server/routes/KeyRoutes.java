@@ -32,7 +32,7 @@ public record KeyRoutes(StoreService store) {
     boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));
     requireKey(key, isPrefix);
     KeyRange keys = isPrefix ? KeyRange.prefix(key) : KeyRange.key(key);
-    Runnable check = () -> caller.current().requireRead(keys);
+    Runnable check = store.readGuard(caller, keys);
     if (Boolean.TRUE.equals(request.flag("watch"))) {
       return KeyEvents.response(store, keys, request, caller).whileAllowed(check);
     }

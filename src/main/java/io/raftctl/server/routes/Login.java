@@ -61,7 +61,7 @@ public record Login(
   }
 
   private void admit(Credentials client) {
-    access.admit(client, ClientRole.READ, Entrance.RAFTCTL).requireAllKeys();
+    var _ = access.admitToAllKeys(client, ClientRole.READ, Entrance.RAFTCTL);
   }
 
   private RouteResponse form(RequestException refusal, String text) {

@@ -28,6 +28,7 @@ final class PassedRequest {
       Address to, ClientCredentials own, RouteRequest request, Caller caller, Duration atMost) {
     Deadline deadline = Deadline.after(atMost.plus(ANSWER_MAX));
     Exchange exchange = new Exchange(to, own, request.path(), request.body(), deadline);
+    caller.cancellation().attach(exchange.result());
     return switch (exchange.withHeaders(RequestClient.onBehalfOf(caller)).start().await()) {
       case Exchange.Answered answer ->
           new RouteResponse(answer.status(), "application/json", answer.body());

@@ -37,7 +37,10 @@ public record Route(
     STORE,
 
     /// The route needs no user even with Auth on, or its handler checks the user.
-    WITHOUT_USER
+    WITHOUT_USER,
+
+    /// Pages of other sites may use the route, if [CrossOrigin] names them.
+    CROSS_ORIGIN
   }
 
   /// Answers a request without waiting, because the thread that serves all connections calls it. It

@@ -29,6 +29,7 @@ public final class Router implements Routes {
   private final Supplier<List<String>> hosts;
   private final Route unknown;
   private final int commandBytesMax;
+  private final CrossOrigin crossOrigin;
 
   /// @param table its last route takes the requests that no other one does
   /// @param hosts the hosts of the nodes, whose pages are not foreign
@@ -38,7 +39,9 @@ public final class Router implements Routes {
       AccessControl access,
       Supplier<List<String>> hosts,
       RequestReports reports,
-      int commandBytesMax) {
+      int commandBytesMax,
+      CrossOrigin crossOrigin) {
+    this.crossOrigin = crossOrigin;
     this.commandBytesMax = commandBytesMax;
     this.reports = reports;
     this.access = access;
@@ -78,16 +81,15 @@ public final class Router implements Routes {
     if (route.traits().contains(Route.Trait.WITHOUT_USER)) {
       return access.admitWithoutUser(request.client(), entrance);
     }
-    Caller caller = access.admit(request.client(), role, entrance);
-    checkKeys(route, caller);
-    return caller;
+    return route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)
+        ? access.admitToAllKeys(request.client(), role, entrance)
+        : access.admit(request.client(), role, entrance);
   }
 
-  /// A route that shows only some keys checks them itself.
-  private static void checkKeys(Route route, Caller caller) {
-    if (route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)) {
-      caller.requireAllKeys();
-    }
+  @Override
+  public RouteResponse refusal(RouteRequest head, RequestException reason) {
+    Route route = find(head);
+    return ended(begin(route, head), crossOrigin.share(route, head, refusal(reason)), reason);
   }
 
   @Override
@@ -97,17 +99,32 @@ public final class Router implements Routes {
       var _ = admit(route, head);
       return null;
     } catch (RequestException refusal) {
-      return ended(begin(route, head), HttpProblems.json(refusal), refusal);
+      return ended(
+          begin(route, head), crossOrigin.share(route, head, HttpProblems.json(refusal)), refusal);
     }
   }
 
   @Override
   public void handle(RouteRequest request, Consumer<RouteResponse> done) {
     Route route = find(request);
+    Consumer<RouteResponse> shared =
+        response -> done.accept(crossOrigin.share(route, request, response));
+    if (request.method().equals("OPTIONS") && crossOrigin.allows(route, request)) {
+      shared.accept(new RouteResponse(200, "text/plain", new byte[0])); // A browser asks first.
+    } else {
+      handle(route, request, shared);
+    }
+  }
+
+  private void handle(Route route, RouteRequest request, Consumer<RouteResponse> done) {
     RequestReports.Running report = begin(route, request);
     Caller caller;
     try {
-      caller = report.admitted(admit(route, request)).withMemory(request.memory());
+      caller =
+          report
+              .admitted(admit(route, request))
+              .withMemory(request.memory())
+              .withCancellation(request.cancellation());
     } catch (RequestException refusal) {
       done.accept(ended(report, HttpProblems.json(refusal), refusal));
       return;
@@ -116,7 +133,7 @@ public final class Router implements Routes {
         call(route, request, caller, report)
             .thenApply(
                 answer -> {
-                  Runnable check = () -> checkKeys(route, caller.current());
+                  Runnable check = caller::current;
                   if (route.traits().contains(Route.Trait.WAITS)) {
                     check.run();
                   }
@@ -148,7 +165,9 @@ public final class Router implements Routes {
         request.requireParameters(route.parameters());
       }
       boolean mayChange = role == ClientRole.BREAK || !request.route().startsWith("GET ");
-      if (mayChange && request.provenance().foreign(hosts.get())) {
+      if (mayChange
+          && request.provenance().foreign(hosts.get())
+          && !crossOrigin.allows(route, request)) {
         throw RequestException.foreignPage();
       }
       return route.handler().answer(request, caller);

@@ -8,6 +8,7 @@ import io.raftctl.api.status.ClusterStatus;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.api.status.Observation;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
@@ -98,12 +99,13 @@ public record AdminService(ServedNode served, Peers peers, Background background
   ///
   /// @param target the new leader, or null for the voter with the most complete log
   /// @return the id of the new leader
-  public CompletableFuture<String> transfer(@Nullable NodeId target, Duration timeout) {
+  public CompletableFuture<String> transfer(
+      @Nullable NodeId target, Duration timeout, Cancellation cancellation) {
     if (target != null) {
       var _ = served.requireAddress(target);
     }
     CompletableFuture<Answer> outcome =
-        served.node().request(new NodeRequest.Transfer(target), timeout);
+        served.node().request(new NodeRequest.Transfer(target), timeout, cancellation);
     return outcome.thenApply(
         answer ->
             switch (answer) {

@@ -6,6 +6,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.status.Members;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.node.NodeStatus;
@@ -57,11 +58,12 @@ public record MemberService(
   }
 
   /// Changes the members, if this node leads.
-  public CompletableFuture<Void> change(MemberRequest requested, Duration timeout) {
+  public CompletableFuture<Void> change(
+      MemberRequest requested, Duration timeout, Cancellation cancellation) {
     if (!requested.present()) {
       requireNoMove(requested);
     }
-    return attempt(requested, timeout)
+    return attempt(requested, timeout, cancellation)
         .thenAccept(
             outcome -> {
               if (outcome instanceof Answer.Indeterminate(String reason)) {
@@ -80,7 +82,11 @@ public record MemberService(
   /// @param incarnation that of the sender's data directory; 0 if an operator sends the request
   /// @param isPassedOn whether another node has passed the request on
   public CompletableFuture<?> changeThroughAnyNode(
-      String named, MemberRequest change, long incarnation, boolean isPassedOn) {
+      String named,
+      MemberRequest change,
+      long incarnation,
+      boolean isPassedOn,
+      Cancellation cancellation) {
     NodeStatus now = local.status();
     if (!named.equals(cluster)) {
       throw new RequestException(
@@ -105,9 +111,12 @@ public record MemberService(
     // This node has no address of a leader that is being removed. It then answers "not leader",
     // and the sender tries again.
     if (leader != null && !now.leads() && !isPassedOn && addresses.get(leader) != null) {
-      return peers.changeMembers(leader, change, incarnation);
+      CompletableFuture<?> forwarded = peers.changeMembers(leader, change, incarnation);
+      cancellation.attach(forwarded);
+      return forwarded;
     }
-    return change(incarnation == 0 ? change : change.sentByTheNodes(), Limits.TIMEOUT_DEFAULT);
+    return change(
+        incarnation == 0 ? change : change.sentByTheNodes(), Limits.TIMEOUT_DEFAULT, cancellation);
   }
 
   /// Refuses new addresses for members that run. A running node enters its own address in the log
@@ -141,7 +150,8 @@ public record MemberService(
   }
 
   /// Proposes a change without [#requireNoMove], and returns the node's answer.
-  public CompletableFuture<Answer> attempt(MemberRequest requested, Duration timeout) {
+  public CompletableFuture<Answer> attempt(
+      MemberRequest requested, Duration timeout, Cancellation cancellation) {
     NodeStatus now = local.status();
     if (!now.leads()) {
       return completedFuture(new Answer.NotLeader(now.leader()));
@@ -157,7 +167,7 @@ public record MemberService(
     long deadline = background.nanos() + timeout.toNanos();
 
     return local
-        .request(new NodeRequest.ChangeMembers(now.members(), change), timeout)
+        .request(new NodeRequest.ChangeMembers(now.members(), change), timeout, cancellation)
         .thenComposeAsync(
             outcome ->
                 outcome instanceof Answer.Done

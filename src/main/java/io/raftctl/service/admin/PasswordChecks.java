@@ -33,8 +33,8 @@ final class PasswordChecks {
   /// `thread` uses them: an answer past the queue would lift the limit on guesses.
   private final LinkedHashMap<String, Boolean> known = new LinkedHashMap<>();
 
-  CompletableFuture<String> hash(String password) {
-    return run(() -> RequestException.parse(() -> Passwords.hash(password)));
+  CompletableFuture<String> hash(String password, int cost) {
+    return run(() -> RequestException.parse(() -> Passwords.hash(password, cost)));
   }
 
   CompletableFuture<Boolean> matches(String hash, String password) {

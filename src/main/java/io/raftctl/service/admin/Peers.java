@@ -26,7 +26,8 @@ public interface Peers {
   /// @param link one direction, or null for all links
   BlockedLinks changeLinks(NodeId node, @Nullable Link link, boolean cuts);
 
-  /// Passes a change of the members on to the leader, without waiting.
+  /// Passes a change of the members on to the leader, without waiting. Cancelling the result
+  /// cancels the call.
   ///
   /// @param incarnation as in [MemberService#changeThroughAnyNode]
   CompletableFuture<?> changeMembers(NodeId leader, MemberRequest change, long incarnation);

@@ -19,9 +19,12 @@ import io.raftctl.statemachine.access.UserChange;
 import io.raftctl.statemachine.access.UserRefusal;
 import io.raftctl.statemachine.access.UserTable;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Serves the users and roles of etcd's Auth, on any node. Any thread may call.
 public final class UserService {
@@ -33,6 +36,7 @@ public final class UserService {
   private final AdminService admin;
   private final LeaderForwarder leader;
   private final Logins logins;
+  private final int passwordCost;
   private final Consumer<String> log;
   private final PasswordChecks passwords = new PasswordChecks();
 
@@ -42,7 +46,9 @@ public final class UserService {
       AdminService admin,
       LeaderForwarder leader,
       Logins logins,
+      int passwordCost,
       Consumer<String> log) {
+    this.passwordCost = passwordCost;
     this.log = log;
     this.node = commands.node();
     this.commands = commands;
@@ -74,7 +80,7 @@ public final class UserService {
   /// The users with all acknowledged changes. A node without a leader gives its own, so that an
   /// operator can log in to a cluster that has lost its quorum. But it says that Auth is off only
   /// once it has caught up, because clients then go on without a login.
-  public CompletableFuture<UserTable> current(Caller caller) {
+  private CompletableFuture<UserTable> current(Caller caller) {
     NodeStatus now = node.status();
     boolean knowsAuth = node.hasCaughtUpOnce() || node.access().users().isEnabled();
     if (knowsAuth && (now.leader() == null || now.members().staysLearner(now.id()))) {
@@ -132,8 +138,44 @@ public final class UserService {
     return logins.issue(users, name, hash);
   }
 
-  public CompletableFuture<String> hash(String password) {
-    return passwords.hash(password);
+  /// The users for the status of Auth. While Auth is on, only root gets it.
+  public UserTable forStatus(Caller caller) throws InterruptedException {
+    return read(caller, (_, users) -> !users.isEnabled());
+  }
+
+  /// The users for a list of all users or roles, which only root gets.
+  public UserTable forList(Caller caller) throws InterruptedException {
+    return read(caller, (_, _) -> false);
+  }
+
+  /// The users for a question about one of them, which that user may ask too.
+  public UserTable forUser(Caller caller, String name) throws InterruptedException {
+    return read(caller, (asking, users) -> users.isEnabled() && name.equals(asking));
+  }
+
+  /// The users for a question about a role, which the users with that role may ask too.
+  public UserTable forRole(Caller caller, String role) throws InterruptedException {
+    return read(
+        caller,
+        (asking, users) ->
+            Stream.ofNullable(users.users().get(asking))
+                .anyMatch(user -> user.roles().contains(role)));
+  }
+
+  /// @param isExempt whether the user with this name gets the answer without being root
+  private UserTable read(Caller caller, BiPredicate<String, UserTable> isExempt)
+      throws InterruptedException {
+    UserTable users = Blocking.await(current(caller));
+    if (!isExempt.test(Objects.toString(caller.permissions().user(), ""), users)) {
+      requireRoot(caller);
+    }
+    return users;
+  }
+
+  /// Hashes the password for a change.
+  public CompletableFuture<String> hash(Caller caller, String password) {
+    requireRoot(caller);
+    return passwords.hash(password, passwordCost);
   }
 
   /// A new user may get every permission, so only a client that has them all may make one.
@@ -145,9 +187,15 @@ public final class UserService {
 
   /// Makes a change on the leader.
   ///
+  /// @param decode called only for root, because other clients get no details about their request
   /// @param reply makes the reply if this node leads
   public <A> CompletableFuture<A> change(
-      Caller caller, UserChange change, Supplier<A> reply, LeaderForwarder.Remote<A> remote) {
+      Caller caller,
+      Supplier<UserChange> decode,
+      Supplier<A> reply,
+      LeaderForwarder.Remote<A> remote) {
+    requireRoot(caller);
+    UserChange change = RequestException.parse(decode);
     if (caller.entrance() != Entrance.PASSED_ON) {
       log.accept(
           caller.permissions().holder()

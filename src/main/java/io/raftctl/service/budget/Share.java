@@ -6,8 +6,11 @@ public enum Share {
   CONNECTIONS(8),
   /// The connections of members, operators and health probes. Clients cannot use it.
   ALLOWANCE(64),
-  /// Requests, from their first byte until they are answered.
+  /// The content of requests, from their first byte until they are answered.
   REQUESTS(16),
+
+  /// Short calls without their content, and the first bytes of requests that wait for [#REQUESTS].
+  QUEUE(16),
   /// Long reads in progress: their lists of keys, and the buffers in which they are encoded.
   READS(32),
   /// The parts of replies that are encoded and not sent yet.

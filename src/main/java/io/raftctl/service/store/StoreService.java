@@ -97,6 +97,23 @@ public final class StoreService {
     return own == null ? currentKeys(caller) : CompletableFuture.completedFuture(own);
   }
 
+  /// The keys of this node for a hash, which etcd gives only to root.
+  public KeySpace keysToHash(Caller caller) {
+    caller.permissions().requireRootIfUser();
+    return localKeys();
+  }
+
+  /// There is nothing to do: a node needs no more space than its keys and its log take.
+  public void defragment(Caller caller) {
+    caller.permissions().requireRootIfUser();
+  }
+
+  /// A check for each piece of a long reply with these keys. It throws a [RequestException] once
+  /// the client may no longer read them.
+  public Runnable readGuard(Caller caller, KeyRange keys) {
+    return () -> caller.current().requireRead(keys);
+  }
+
   /// The users as this node knows them.
   public UserTable localUsers() {
     return node.access().users();

@@ -9,13 +9,14 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http2.Http2Stream;
 import io.raftctl.api.Address;
 import io.raftctl.proto.v1.Arrived;
 import io.raftctl.proto.v1.PeerBatch;
 import io.raftctl.proto.v1.PeerGrpc;
 import io.raftctl.raft.Message;
 import io.raftctl.raft.NodeId;
+import io.raftctl.transport.grpc.bypass.Bypass;
+import io.raftctl.transport.grpc.bypass.PeerWriter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -301,8 +302,8 @@ final class PeerLane {
 
     private volatile @Nullable Channel socket;
 
-    /// Null until gRPC has opened the call. gRPC also reads its replies, and ends it.
-    private @Nullable FrameWriter writer;
+    /// Null until gRPC has opened the call, and if the [Bypass] is off.
+    private @Nullable PeerWriter writer;
 
     /// Whether a connection with a newer certificate is being opened.
     private boolean renewing;
@@ -364,11 +365,10 @@ final class PeerLane {
       if (stream != this || requests == null) {
         return;
       }
-      if (writer == null && socket != null && requests.isReady()) {
-        writer = new FrameWriter(socket);
+      if (Bypass.IS_ON && writer == null && socket != null && requests.isReady()) {
+        writer = new PeerWriter(socket);
       }
-      Http2Stream open = writer == null ? null : writer.lastStream();
-      while (writer != null && open != null && writer.isReady(open)) {
+      while (writer == null ? !Bypass.IS_ON && requests.isReady() : writer.isReady()) {
         stuckNanos = 0;
         PeerBatch.Builder batch = nextBatch();
         boolean silent = introduced && !isToAsk(IDLE_ASK_INTERVAL_NANOS);
@@ -384,8 +384,11 @@ final class PeerLane {
         }
         PeerBatch whole = asking(batch).build();
         transport.traffic.of(peer).sentBytes().add(whole.getSerializedSize());
-        var _ = writer.write(open, whole).addListener(_ -> sent());
-        writer.flush();
+        if (writer == null) {
+          requests.onNext(whole);
+        } else {
+          writer.send(whole, this::sent);
+        }
       }
       if (stuckNanos == 0 && !outbox.isEmpty()) {
         stuckNanos = System.nanoTime();

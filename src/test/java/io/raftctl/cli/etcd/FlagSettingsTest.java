@@ -12,6 +12,7 @@ import io.raftctl.server.NodeServer;
 import io.raftctl.server.NodeSettings;
 import io.raftctl.server.Requests;
 import io.raftctl.server.TestNodes;
+import io.raftctl.server.etcd.GrpcOptions;
 import io.raftctl.service.Logins;
 import io.raftctl.service.store.Retention;
 import io.raftctl.testing.FreePorts;
@@ -65,6 +66,26 @@ class FlagSettingsTest {
     assertThat(settings("auth-token", "jwt,ttl=3s,sign-method=RS256").etcd().loginLifetime())
         .isEqualTo(new Logins.Lifetime(Duration.ofSeconds(3), false));
     assertThat(settings("max-learners", "0").etcd().learnersMax()).isZero();
+  }
+
+  @Test
+  void keepaliveAndBcryptHaveTheDefaultsOfEtcd() throws Exception {
+    GrpcOptions standard =
+        new GrpcOptions(
+            Duration.ofHours(2),
+            Duration.ofSeconds(20),
+            Duration.ofSeconds(5),
+            GrpcOptions.STREAMS_MAX);
+
+    assertThat(settings().etcd().api().grpc()).isEqualTo(standard);
+    assertThat(
+            settings("grpc-keepalive-interval", "0", "grpc-keepalive-timeout", "1s")
+                .etcd()
+                .api()
+                .grpc())
+        .isEqualTo(standard);
+    assertThat(settings("bcrypt-cost", "4").etcd().api().passwordCost()).isEqualTo(4);
+    assertThat(settings("bcrypt-cost", "99").etcd().api().passwordCost()).isEqualTo(10);
   }
 
   @Test
@@ -158,7 +179,8 @@ class FlagSettingsTest {
             "peer-key-file", "1.key",
             "peer-trusted-ca-file", "ca.crt");
     assertThat(settings.tls().lowest()).isEqualTo(TlsVersion.TLS_1_3);
-    assertThat(settings.etcd().clients().getFirst().lowest()).isEqualTo(TlsVersion.TLS_1_3);
+    assertThat(settings.etcd().clients().getFirst().protocols().lowest())
+        .isEqualTo(TlsVersion.TLS_1_3);
     assertThatThrownBy(() -> settings("tls-min-version", "TLS1.1"))
         .hasMessageContaining("is not TLS1.2 or TLS1.3");
   }

@@ -197,6 +197,11 @@ class SimulationTest {
       assertFound(Bugs.SESSIONS_REMEMBER_NOTHING, _ -> true, "once:");
     }
 
+    @Test
+    void cancelledWriteThatIsStillSent() {
+      assertFound(Bugs.CANCELLATIONS_ARE_IGNORED, _ -> true, "cancellation:");
+    }
+
     /// Every unknown session is taken for a new one.
     @Test
     void reopenedSession() {

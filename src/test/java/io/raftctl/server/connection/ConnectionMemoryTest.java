@@ -25,15 +25,19 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.server.TestNodes;
 import io.raftctl.server.grpc.CallHeaders;
 import io.raftctl.service.Caller;
+import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
+import io.raftctl.testing.RawHttp2;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,8 +79,8 @@ class ConnectionMemoryTest {
     Await.until("the first put has arrived", () -> port.puts.size() == 1);
 
     var other = KVGrpc.newBlockingStub(port.channel());
-    assertThatThrownBy(() -> other.put(large))
-        .hasMessage("RESOURCE_EXHAUSTED: the node has no memory left for this request; try again");
+    var queued = KVGrpc.newFutureStub(port.channel()).put(large);
+    Await.until("the second put waits", () -> port.budget.waiting(Share.REQUESTS) == 1);
     var passedOn =
         MetadataUtils.newAttachHeadersInterceptor(
             CallHeaders.passingOn(TestNodes.starting(new NodeId("2")), Caller.NODE));
@@ -84,13 +88,65 @@ class ConnectionMemoryTest {
         .as("a node that has passed the put on may send it again")
         .extracting(NodeRefusal::code)
         .isEqualTo("unavailable");
-    assertThat(status(port.send(UPLOAD))).isEqualTo(503);
+    Socket upload = port.send(UPLOAD);
+    Await.until("the upload waits", () -> port.budget.waiting(Share.REQUESTS) == 2);
     assertThat(other.put(SMALL_PUT)).isNotNull();
     assertThat(status(port.send("PUT / HTTP/1.1\r\nContent-Length: 1\r\n\r\nx"))).isEqualTo(200);
 
+    assertThat(queued).isNotDone();
     waiting.cancel(true);
-    Await.until("the memory is back", () -> port.budget.used(Share.REQUESTS) == 0);
-    assertThat(other.put(large)).isNotNull();
+    assertThat(queued.get()).isNotNull();
+    upload.getOutputStream().write(new byte[700_000]);
+    assertThat(status(upload)).isEqualTo(200);
+  }
+
+  /// The burst has four times the size of the share.
+  @Test
+  void burstOfLargeRequestsSucceeds() throws Exception {
+    var client = KVGrpc.newFutureStub(port.channel());
+    PutRequest large = PutRequest.newBuilder().setValue(MEGABYTE.substring(0, 400_000)).build();
+
+    var puts = Stream.generate(() -> client.put(large)).limit(10).toList();
+
+    for (Future<?> put : puts) {
+      assertThat(put.get()).isNotNull();
+    }
+    assertThat(port.puts).hasSize(10).containsOnly(large);
+  }
+
+  @Test
+  void requestIsRefusedIfTheQueueIsFullToo() throws Exception {
+    var client = KVGrpc.newFutureStub(port.channel());
+    PutRequest large =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("wait"))
+            .setValue(MEGABYTE.substring(0, 700_000))
+            .build();
+
+    var puts = Stream.generate(() -> client.put(large)).limit(20).toList();
+
+    Await.until("some puts are refused", () -> puts.stream().filter(Future::isDone).count() == 8);
+    assertThatThrownBy(() -> puts.stream().filter(Future::isDone).findAny().orElseThrow().get())
+        .hasRootCauseMessage(
+            "RESOURCE_EXHAUSTED: the node has no memory left for this request; try again");
+    assertThat(status(port.send(UPLOAD))).isEqualTo(503);
+  }
+
+  @Test
+  void uploadOverHttp2WaitsForItsMemory() throws Exception {
+    Budget.Hold others = port.budget.newAccount().tryTake(Share.REQUESTS, 1 << 20);
+    try (RawHttp2 client = new RawHttp2(port.number())) {
+      client.sendData(
+          client.beginHttp("PUT", "/length", "content-length", "60000"), new byte[60_000], true);
+      Await.until("the upload waits", () -> port.budget.waiting(Share.REQUESTS) == 1);
+      others.close();
+
+      RawHttp2.Frame frame = client.read();
+      while (!frame.isLast()) {
+        frame = client.read();
+      }
+      assertThat(frame.content()).asString().isEqualTo("60000\n");
+    }
   }
 
   @Test
@@ -156,7 +212,7 @@ class ConnectionMemoryTest {
       unread.halfClose();
     }
     assertThat(KVGrpc.newBlockingStub(channel).range(keys(3)).getKvsCount()).isEqualTo(3);
-    assertThat(port.budget.used(Share.REQUESTS)).as("all are open").isGreaterThan(100 * 2000);
+    assertThat(port.budget.used(Share.QUEUE)).as("all are open").isGreaterThan(100 * 2000);
   }
 
   @LongRun

@@ -80,30 +80,40 @@ final class SmallPort implements AutoCloseable {
   private final Server server;
 
   SmallPort(int clientsMax) throws IOException {
+    this(clientsMax, null);
+  }
+
+  /// @param offered null for the services of this class
+  SmallPort(int clientsMax, List<ServerServiceDefinition> offered) throws IOException {
     GRPC.setLevel(Level.SEVERE);
     Connections connections = new Connections(budget, clientsMax, io.group().next(), log::add);
     List<ServerServiceDefinition> services =
-        List.of(
-            new Keys().bindService(),
-            new Watches().bindService(),
-            new Peers().bindService(),
-            new HealthStatusManager().getHealthService().bindService());
+        offered != null
+            ? offered
+            : List.of(
+                new Keys().bindService(),
+                new Watches().bindService(),
+                new Peers().bindService(),
+                new HealthStatusManager().getHealthService().bindService());
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        new PortSniffer(
+                new Pages(),
+                PortTls.none(_ -> {}),
+                connections,
+                GrpcMethods.of(services),
+                Duration.ofSeconds(10))
+            .install(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
-            .protocolNegotiator(
-                new PortSniffer(
-                    new Pages(),
-                    PortTls.none(_ -> {}),
-                    connections,
-                    GrpcMethods.of(services),
-                    Duration.ofSeconds(10)))
             .addServices(services.stream().map(GuardedService::of).toList())
             .build()
             .start();
+  }
+
+  int number() {
+    return server.getPort();
   }
 
   ManagedChannel channel() {
@@ -243,6 +253,7 @@ final class SmallPort implements AutoCloseable {
                         body.write(LONG);
                       }
                     }));
+        case "/length" -> done.accept(RouteResponse.json(200, "" + request.body().length));
         case "/wait" -> request.onDisconnect().accept(() -> {});
         default -> done.accept(RouteResponse.json(200, "{}"));
       }

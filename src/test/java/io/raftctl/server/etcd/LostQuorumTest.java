@@ -86,7 +86,7 @@ class LostQuorumTest {
       assertThat(members.memberList(MemberListRequest.getDefaultInstance()).getMembersCount())
           .isEqualTo(3);
       assertThatThrownBy(() -> members.withDeadlineAfter(Duration.ofSeconds(1)).memberList(current))
-          .hasMessageMatching("(?s)DEADLINE_EXCEEDED.*|.*request timed out");
+          .hasMessageStartingWith("DEADLINE_EXCEEDED");
 
       Path file = folder.resolve("backup.db");
       try (OutputStream out = Files.newOutputStream(file)) {

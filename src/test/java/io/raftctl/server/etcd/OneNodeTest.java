@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmType;
@@ -267,7 +268,8 @@ class OneNodeTest {
         Map.of(),
         body.getBytes(UTF_8),
         _ -> {},
-        RequestMemory.UNLIMITED);
+        RequestMemory.UNLIMITED,
+        Cancellation.NEVER);
   }
 
   /// Sends a request in JSON.
@@ -298,7 +300,8 @@ class OneNodeTest {
             Map.of("Grpc-Metadata-Hasleader", "true"),
             plain.body(),
             _ -> {},
-            plain.memory());
+            plain.memory(),
+            plain.cancellation());
 
     assertThat(answer(plain.client(), status.path(), "").status()).isEqualTo(200);
     assertThat(new String(answer(status).body(), UTF_8)).contains("etcdserver: no leader");

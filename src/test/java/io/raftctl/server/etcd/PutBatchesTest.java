@@ -5,19 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Channel;
+import io.grpc.stub.MetadataUtils;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.KeyValue;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.PutResponse;
 import io.raftctl.proto.etcd.RangeRequest;
 import io.raftctl.proto.v1.PutBatch;
+import io.raftctl.proto.v1.PutBatchReply;
 import io.raftctl.proto.v1.RelayGrpc;
+import io.raftctl.raft.NodeId;
+import io.raftctl.server.grpc.CallHeaders;
+import io.raftctl.service.Caller;
+import io.raftctl.service.LeaderForwarder;
 import io.raftctl.testing.Await;
 import io.raftctl.testing.LongRun;
+import io.raftctl.transport.grpc.IoThread;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -62,6 +73,55 @@ class PutBatchesTest {
           }
         }
       }
+    }
+  }
+
+  @Test
+  void putThatIsCancelledWhileItWaitsForItsBatchIsLeftOut() throws Exception {
+    Queue<PutRequest> sent = new ConcurrentLinkedQueue<>();
+    Cancellation client = new Cancellation();
+    try (IoThread io = new IoThread("test")) {
+      PutBatches batches =
+          new PutBatches(
+              (_, batch) -> {
+                sent.addAll(batch.getPutsList());
+                return new CompletableFuture<>();
+              },
+              io);
+      NodeId leader = new NodeId("2");
+      io.execute(
+          () -> {
+            var _ =
+                batches.add(
+                    new LeaderForwarder.Forwarding(
+                        leader, Caller.NODE.withCancellation(client), false),
+                    put(1));
+            var _ = batches.add(new LeaderForwarder.Forwarding(leader, Caller.NODE, false), put(2));
+            io.execute(client::cancel);
+          });
+
+      Await.until("the batch is sent", () -> !sent.isEmpty());
+      assertThat(sent).containsExactly(put(2));
+    }
+  }
+
+  /// The leader cannot know whether the client of a put still waits.
+  @Test
+  void leaderReturnsAForwardedPutAtOnceIfItCannotProposeIt() throws Exception {
+    try (OneNode leader = new OneNode()) {
+      leader.store.beginRevisions();
+      leader.node.answer = new Answer.Unavailable("the leadership is being transferred");
+      var forwarded =
+          MetadataUtils.newAttachHeadersInterceptor(
+              CallHeaders.passingOn(leader.node, Caller.NODE));
+
+      PutBatchReply reply =
+          RelayGrpc.newBlockingStub(leader.channel)
+              .withInterceptors(forwarded)
+              .puts(PutBatch.newBuilder().addPuts(put(1)).build());
+
+      assertThat(reply.getOutcomes(0).getCode()).isEqualTo("unavailable");
+      assertThat(leader.node.status().commitIndex()).as("the number of attempts").isOne();
     }
   }
 

@@ -49,7 +49,8 @@ class QuotaAlarmTest {
           Duration.ofMinutes(10),
           EtcdSettings.DEFAULT.loginLifetime(),
           true,
-          1);
+          1,
+          ClientApiOptions.DEFAULT);
 
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -45,7 +45,8 @@ class QuotaTest {
                 standard.progressInterval(),
                 EtcdSettings.DEFAULT.loginLifetime(),
                 true,
-                1));
+                1,
+                ClientApiOptions.DEFAULT));
   }
 
   @AfterEach

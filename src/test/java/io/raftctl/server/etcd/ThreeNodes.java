@@ -30,6 +30,7 @@ public final class ThreeNodes implements AutoCloseable {
 
   private final Path folder;
   private final EtcdSettings etcd;
+  private final Duration electionTimeout;
   private final IoThread io = new IoThread("test-client");
   private final SortedMap<NodeId, Address> members = new TreeMap<>();
   private final List<NodeServer> servers = new ArrayList<>();
@@ -43,6 +44,11 @@ public final class ThreeNodes implements AutoCloseable {
   }
 
   ThreeNodes(Path folder, EtcdSettings etcd) throws IOException {
+    this(folder, etcd, ELECTION_TIMEOUT);
+  }
+
+  ThreeNodes(Path folder, EtcdSettings etcd, Duration electionTimeout) throws IOException {
+    this.electionTimeout = electionTimeout;
     this.folder = folder;
     this.etcd = etcd;
     for (int port : FreePorts.choose(3)) {
@@ -75,8 +81,8 @@ public final class ThreeNodes implements AutoCloseable {
             members,
             List.of(),
             folder.resolve("node-" + node),
-            ELECTION_TIMEOUT,
-            Duration.ofMillis(200),
+            electionTimeout,
+            electionTimeout.dividedBy(15),
             false,
             false,
             64 << 20,
@@ -102,6 +108,11 @@ public final class ThreeNodes implements AutoCloseable {
     stop(node);
     NodeId id = List.copyOf(members.keySet()).get(node);
     servers.set(node, TestNodes.start(settings(id), _ -> {}));
+  }
+
+  /// @param node its position in [#channels]
+  Address address(int node) {
+    return List.copyOf(members.values()).get(node);
   }
 
   /// The addresses of all nodes, for clients.

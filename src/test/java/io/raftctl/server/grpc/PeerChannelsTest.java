@@ -31,6 +31,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +45,8 @@ class PeerChannelsTest {
   @TempDir private Path folder;
   private final AtomicInteger opened = new AtomicInteger();
   private final AtomicInteger closed = new AtomicInteger();
+  private final AtomicInteger requests = new AtomicInteger();
+  private volatile boolean answers = true;
 
   private final class Connections extends ServerTransportFilter {
     @Override
@@ -58,11 +63,14 @@ class PeerChannelsTest {
     }
   }
 
-  private static final class Node extends AdminGrpc.AdminImplBase {
+  private final class Node extends AdminGrpc.AdminImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusReply> answer) {
-      answer.onNext(StatusReply.getDefaultInstance());
-      answer.onCompleted();
+      requests.incrementAndGet();
+      if (answers) {
+        answer.onNext(StatusReply.getDefaultInstance());
+        answer.onCompleted();
+      }
     }
   }
 
@@ -101,15 +109,17 @@ class PeerChannelsTest {
   }
 
   private static StatusReply send(PeerChannels channels, int port) throws Exception {
-    return channels
-        .call(
-            new Address("127.0.0.1", port),
-            AdminGrpc.getStatusMethod(),
-            StatusRequest.getDefaultInstance(),
-            new Metadata(),
-            Duration.ofSeconds(10),
-            false)
-        .get();
+    return call(channels, port).get();
+  }
+
+  private static CompletableFuture<StatusReply> call(PeerChannels channels, int port) {
+    return channels.call(
+        new Address("127.0.0.1", port),
+        AdminGrpc.getStatusMethod(),
+        StatusRequest.getDefaultInstance(),
+        new Metadata(),
+        Duration.ofSeconds(10),
+        false);
   }
 
   /// Also fails within [Await#until], which ignores exceptions.
@@ -210,6 +220,46 @@ class PeerChannelsTest {
           "the connection is closed", () -> closed.get() == 1 || ask(channels, server) == null);
       assertThatThrownBy(() -> ask(channels, server)).hasCauseInstanceOf(NoAnswerException.class);
       assertThat(opened).hasValue(1);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  @Test
+  void requestThatIsCancelledWhileItsConnectionOpensIsNeverSent() throws Exception {
+    Server server = start(identity("first/1", "trusted.crt"));
+    try (IoThread io = new IoThread("test");
+        PeerChannels channels = new PeerChannels(io, identity("own", "trusted.crt"))) {
+      CompletableFuture<Void> connect = new CompletableFuture<>();
+      io.execute(connect::join);
+      CompletableFuture<StatusReply> cancelled = call(channels, server.getPort());
+      cancelled.cancel(false);
+      connect.complete(null);
+
+      ask(channels, server);
+      ask(channels, server);
+      assertThat(requests).hasValue(2);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  /// No request of such a client reaches its time limit, which would show a dead connection.
+  @Test
+  void silentConnectionIsDroppedWhenAClientGivesUpOnIt() throws Exception {
+    Server server = start(identity("first/1", "trusted.crt"));
+    try (IoThread io = new IoThread("test");
+        PeerChannels channels = new PeerChannels(io, identity("own", "trusted.crt"))) {
+      ask(channels, server);
+      answers = false;
+      CompletableFuture<StatusReply> unanswered = call(channels, server.getPort());
+      assertThatThrownBy(() -> unanswered.get(1100, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      unanswered.cancel(false);
+
+      answers = true;
+      ask(channels, server);
+      assertThat(opened).hasValue(2);
     } finally {
       server.shutdownNow();
     }

@@ -243,7 +243,8 @@ class ClientPortTest {
 
   @Test
   void headThatIsTooLargeIsRefused() throws Exception {
-    String head = "GET /v1/status HTTP/1.1\r\nX: " + "x".repeat(20_000) + "\r\n\r\n";
+    String head = "GET /v1/status HTTP/1.1\r\nX: " + "x".repeat(64 << 10) + "\r\n\r\n";
+
     assertThat(server.exchange(head)).startsWith("HTTP/1.1 400").contains("\"code\":\"invalid\"");
     bothProtocolsWork();
   }

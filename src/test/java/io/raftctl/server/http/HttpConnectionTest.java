@@ -32,7 +32,8 @@ class HttpConnectionTest {
   @BeforeEach
   void open() {
     Budget budget = new Budget(1 << 20);
-    while (budget.newAccount().tryTake(Share.REQUESTS, 1024) != null) {
+    while (budget.newAccount().tryTake(Share.REQUESTS, 1024) != null
+        || budget.newAccount().tryTake(Share.QUEUE, 1024) != null) {
       // Other clients use all memory.
     }
     Connections all = new Connections(budget, 1, connection.eventLoop(), _ -> {});

@@ -50,18 +50,17 @@ class PortSnifferTest {
           }
         };
     server =
-        NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        new PortSniffer(
+                routes,
+                PortTls.none(_ -> {}),
+                new Connections(new Budget(1 << 30), 10, io.group().next(), _ -> {}),
+                GrpcMethods.of(List.of()),
+                firstBytesMax)
+            .install(NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)))
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
             .directExecutor()
-            .protocolNegotiator(
-                new PortSniffer(
-                    routes,
-                    PortTls.none(_ -> {}),
-                    new Connections(new Budget(1 << 30), 10, io.group().next(), _ -> {}),
-                    GrpcMethods.of(List.of()),
-                    firstBytesMax))
             .build()
             .start();
   }

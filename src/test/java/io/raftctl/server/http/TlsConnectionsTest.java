@@ -8,6 +8,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.grpc.IoThread;
@@ -96,7 +97,7 @@ class TlsConnectionsTest {
                 ROUTES,
                 8,
                 io,
-                PortTls.of(node, true, TlsVersion.TLS_1_2, false, log::add))) {
+                PortTls.of(node, true, TlsProtocols.from(TlsVersion.TLS_1_2), false, log::add))) {
       port.start();
       try (Socket revoked = connect(eve, port.port());
           Socket kept = connect(ann, port.port())) {

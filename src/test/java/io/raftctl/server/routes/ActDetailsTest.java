@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import io.raftctl.node.Cancellation;
 import io.raftctl.security.Tokens;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.service.Credentials;
@@ -20,7 +21,7 @@ class ActDetailsTest {
                 true,
                 new Credentials(null, null, true),
                 _ -> {})
-            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED));
+            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED, Cancellation.NEVER));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.raftctl.api.CommandSize;
 import io.raftctl.lab.page.LoginPage;
+import io.raftctl.node.Cancellation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -108,7 +109,8 @@ class RouterTest {
             access,
             List::of,
             new RequestReports(_ -> {}),
-            CommandSize.DEFAULT_BYTES_MAX);
+            CommandSize.DEFAULT_BYTES_MAX,
+            CrossOrigin.NONE);
   }
 
   @AfterEach
@@ -128,7 +130,7 @@ class RouterTest {
     CompletableFuture<RouteResponse> answer = new CompletableFuture<>();
     routes.handle(
         RouteRequest.of(head, true, new Credentials(null, sent, true), _ -> {})
-            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED),
+            .with(body.getBytes(UTF_8), RequestMemory.UNLIMITED, Cancellation.NEVER),
         answer::complete);
     return answer.join();
   }

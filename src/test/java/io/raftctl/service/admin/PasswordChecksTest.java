@@ -2,6 +2,7 @@ package io.raftctl.service.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.security.Passwords;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.testing.Await;
 import java.time.Duration;
@@ -14,7 +15,7 @@ class PasswordChecksTest {
   @Test
   void wrongPasswordsDelayTheNextCheck() {
     PasswordChecks checks = new PasswordChecks();
-    String hash = checks.hash("right").join();
+    String hash = checks.hash("right", Passwords.COST_DEFAULT).join();
     assertThat(hash).as("bcrypt with cost 10").startsWith("$2a$10$");
     assertThat(checks.matches(hash, "right").join()).isTrue();
 
@@ -31,7 +32,7 @@ class PasswordChecksTest {
   @Test
   void clientsThatRepeatAnOldPasswordDelayNobody() {
     PasswordChecks checks = new PasswordChecks();
-    String hash = checks.hash("new").join();
+    String hash = checks.hash("new", Passwords.COST_DEFAULT).join();
     var old = Stream.generate(() -> checks.matches(hash, "old")).limit(1000).toList();
     var current = checks.matches(hash, "new");
 

@@ -16,6 +16,7 @@ import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.TlsVersion;
 import io.raftctl.server.connection.Connections;
 import io.raftctl.server.connection.GrpcMethods;
@@ -139,18 +140,22 @@ class RenewedCertificateTest {
 
   private Server startPeer() throws IOException {
     PortTls tls =
-        PortTls.of(identity("first/2", "trusted.crt"), true, TlsVersion.TLS_1_2, false, log::add);
-    return NettyServerBuilder.forPort(0)
+        PortTls.of(
+            identity("first/2", "trusted.crt"),
+            true,
+            TlsProtocols.from(TlsVersion.TLS_1_2),
+            false,
+            log::add);
+    return new PortSniffer(
+            new NoRoutes(),
+            tls,
+            new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
+            GrpcMethods.of(List.of()),
+            Duration.ofSeconds(10))
+        .install(NettyServerBuilder.forPort(0))
         .bossEventLoopGroup(peerIo.group())
         .workerEventLoopGroup(peerIo.group())
         .channelType(NioServerSocketChannel.class)
-        .protocolNegotiator(
-            new PortSniffer(
-                new NoRoutes(),
-                tls,
-                new Connections(new Budget(1 << 30), 10, peerIo.group().next(), _ -> {}),
-                GrpcMethods.of(List.of()),
-                Duration.ofSeconds(10)))
         .addService(new Peer())
         .build()
         .start();

@@ -13,10 +13,14 @@ import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.invariants.WatchCheck;
 import io.raftctl.lab.simulation.node.NodeRun;
 import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.node.SimulatedServices;
 import io.raftctl.lab.simulation.script.StoreRequest;
 import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.World;
+import io.raftctl.node.Cancellation;
+import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.watch.KeyEventReader;
 import io.raftctl.service.store.watch.KeyWatch;
@@ -55,12 +59,14 @@ public final class StoreClients {
   private static final int CANDIDATES = 3;
   private static final int USERS_MAX = 2;
   private static final int STREAM_PUTS = 4;
+  private static final int CANCELLING_ONE_IN = 3;
 
   /// The time for which a client of `/kv` watches.
   private static final Duration EVENTS_TIME = Duration.ofSeconds(1);
 
   private final World world;
   private final long seed;
+  private final RandomGenerator cancellations;
   private final StoreHistory history;
   private final ShownStates shown = new ShownStates("revision");
   private final List<SimulatedWatch> watches = new ArrayList<>();
@@ -75,6 +81,7 @@ public final class StoreClients {
   StoreClients(World world, long seed) {
     this.world = world;
     this.seed = seed;
+    this.cancellations = RandomSources.of(seed, "cancellations");
     this.history = new StoreHistory(world.safety());
   }
 
@@ -208,17 +215,42 @@ public final class StoreClients {
     process
         .request(
             Entrance.ETCD,
-            (services, caller) ->
-                services.store().execute(caller.withWriteId(id), request, Result.class))
+            (services, caller) -> {
+              Caller client =
+                  caller.withWriteId(id).withCancellation(cancellation(node, services, request));
+              return services.store().execute(client, request, Result.class);
+            })
         .to(
             node,
             process.timeout,
             result -> done.accept(written(request, result, floor)),
             failure -> {
+              world
+                  .coverage()
+                  .reach(
+                      Mark.WRITE_CANCELLED,
+                      failure.problem().equals(RequestException.dropped().problem()) ? 1 : 0);
               if (id == null && failure.isTemporary()) {
                 history().refused(request);
               }
             });
+  }
+
+  /// Some clients give up soon after their write has arrived, and others during an election.
+  private Cancellation cancellation(SimulatedNode node, SimulatedServices services, Request write) {
+    Cancellation cancellation = new Cancellation();
+    if (StoreHistory.isUnique(write) && cancellations.nextInt(CANCELLING_ONE_IN) == 0) {
+      long micros = cancellations.nextLong(cancellations.nextBoolean() ? 300 : 300_000);
+      services.after(
+          Duration.ofNanos(1_000 * micros),
+          () -> {
+            world.cancelledWrites().cancelled(node.id(), write);
+            if (world.injectedBug().noticesCancellation()) {
+              cancellation.cancel();
+            }
+          });
+    }
+    return cancellation;
   }
 
   private boolean keepsSessions() {

@@ -107,6 +107,8 @@ public enum Mark {
 
   /// A node passes a request on to the leader.
   REQUEST_PASSED_ON,
+  /// A node drops a write, because its client has cancelled it.
+  WRITE_CANCELLED,
   /// A request waits for the budget of a node, or a stream is refused.
   BUDGET_USED_UP,
   /// A client never learns whether its write was applied.

@@ -132,7 +132,8 @@ public final class StoreHistory {
     }
   }
 
-  private static boolean isUnique(Request request) {
+  /// Whether no other request of a run has the same command.
+  public static boolean isUnique(Request request) {
     return request instanceof Request.Put || request instanceof Request.Txn;
   }
 

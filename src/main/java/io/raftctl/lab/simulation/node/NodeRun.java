@@ -177,7 +177,16 @@ public final class NodeRun implements AutoCloseable {
     // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
     Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
     served.begin(
-        new Node.Parts(loop, machine, observed, store, tick, true, this::offer, this::arrive),
+        new Node.Parts(
+            loop,
+            machine,
+            observed,
+            store,
+            tick,
+            true,
+            this::offer,
+            this::arrive,
+            () -> Duration.ZERO),
         NodeStatus.of(loop, null));
     services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
   }
@@ -343,6 +352,7 @@ public final class NodeRun implements AutoCloseable {
       throw e;
     }
     work.turnEnded();
+    world.cancelledWrites().turnEnded(raft, loop.appended());
     world.safety().turnEnded(raft, commit, term);
     turnCoverage.ends(raft);
     world.turned(raft);

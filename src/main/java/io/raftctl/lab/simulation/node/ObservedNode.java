@@ -3,6 +3,7 @@ package io.raftctl.lab.simulation.node;
 import io.raftctl.lab.simulation.world.HarmFinder;
 import io.raftctl.lab.simulation.world.InjectedBug;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeRequest;
 import io.raftctl.raft.Input.Consistency;
@@ -22,7 +23,11 @@ final class ObservedNode extends Node {
   }
 
   @Override
-  public void request(NodeRequest request, Duration timeout, Consumer<? super Answer> done) {
+  public void request(
+      NodeRequest request,
+      Duration timeout,
+      Cancellation cancellation,
+      Consumer<? super Answer> done) {
     InjectedBug bug = machine.world().injectedBug();
     HarmFinder harms = bug.harms();
     NodeRequest sent = request;
@@ -35,6 +40,6 @@ final class ObservedNode extends Node {
       boolean isChecked = wanted != Consistency.STALE;
       client = harms != null && isChecked ? harms.ofRead(machine.id(), query, done) : done;
     }
-    super.request(sent, timeout, run.watched(client));
+    super.request(sent, timeout, cancellation, run.watched(client));
   }
 }

@@ -6,7 +6,9 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Refusal;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.world.World;
+import io.raftctl.node.Cancellation;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.service.Caller;
@@ -36,6 +38,16 @@ record SimulatedLeaderLink(World world, SimulatedNode node, NodeRun run)
 
   @Override
   public CompletableFuture<? extends Result> execute(Forwarding to, Request request) {
+    try {
+      world.cancelledWrites().forwards(node.id(), request);
+    } catch (Violation violation) {
+      // The caller would take it for a failure of the request.
+      world.after(
+          0,
+          () -> {
+            throw violation;
+          });
+    }
     return send(to, (at, caller) -> at.store().execute(caller, request, Result.class));
   }
 
@@ -96,7 +108,7 @@ record SimulatedLeaderLink(World world, SimulatedNode node, NodeRun run)
         () ->
             leader.services.answer(
                 REQUEST_BYTES,
-                caller,
+                caller.withCancellation(Cancellation.NEVER),
                 (services, choices) ->
                     request.apply(services, services.admit(client, choices).passingOn("")),
                 result -> back.accept(() -> answer.complete(result)),

@@ -7,9 +7,11 @@ import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.BudgetUse;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.node.Answer;
+import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
+import io.raftctl.security.Passwords;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
@@ -91,12 +93,15 @@ public final class SimulatedServices implements Background {
     Identities identities = new Identities(served, Logins.Lifetime.DEFAULT, () -> 0);
     access =
         new AccessControl(
-            identities, new AccessControl.Port(true, false, true, name -> !name.nodes().isEmpty()));
+            identities,
+            new AccessControl.Port(true, false, true, false, name -> !name.nodes().isEmpty()));
     budgetUse = new BudgetUse(node.id(), budget);
     commands = new CommandService(served, admission, null, node.world()::nextSession);
     store = keys == null ? null : new StoreService(keys, commands, leader, link, this);
     AdminService admin = new AdminService(ServedNode.withoutPort("", members, served), link, this);
-    users = new UserService(commands, admin, leader, identities.logins(), _ -> {});
+    users =
+        new UserService(
+            commands, admin, leader, identities.logins(), Passwords.COST_DEFAULT, _ -> {});
     tokens = new TokenService(admin.served(), commands, admin);
   }
 
@@ -125,6 +130,7 @@ public final class SimulatedServices implements Background {
         .admit(client, ClientRole.READ, choices.entrance())
         .withTimeout(choices.timeout())
         .withMemory(choices.memory())
+        .withCancellation(choices.cancellation())
         .withWriteId(choices.writeId());
   }
 
@@ -153,7 +159,7 @@ public final class SimulatedServices implements Background {
   /// Changes the users, through the leader.
   public CompletableFuture<Boolean> change(Caller caller, UserChange change) {
     return users.change(
-        caller, change, () -> true, to -> link.send(to, (at, it) -> at.change(it, change)));
+        caller, () -> change, () -> true, to -> link.send(to, (at, it) -> at.change(it, change)));
   }
 
   /// Takes the request of a node that joins or has moved.
@@ -164,7 +170,10 @@ public final class SimulatedServices implements Background {
     MemberService members =
         new MemberService("", run.served, addresses, link, run::learnAddress, this);
     return start(
-        () -> members.changeThroughAnyNode("", request, incarnation, isPassedOn).thenRun(() -> {}));
+        () ->
+            members
+                .changeThroughAnyNode("", request, incarnation, isPassedOn, Cancellation.NEVER)
+                .thenRun(() -> {}));
   }
 
   public StoreService store() {

@@ -73,6 +73,11 @@ public interface InjectedBug {
     return wanted;
   }
 
+  /// Whether a node notices that a client has cancelled its request.
+  default boolean noticesCancellation() {
+    return true;
+  }
+
   /// A command as the node writes it to its log.
   ///
   /// @param raft the core of the node

@@ -5,6 +5,7 @@ import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.coverage.ClusterStates;
 import io.raftctl.lab.simulation.coverage.Coverage;
+import io.raftctl.lab.simulation.invariants.CancelledWrites;
 import io.raftctl.lab.simulation.invariants.Safety;
 import io.raftctl.lab.simulation.node.MachineFailure;
 import io.raftctl.lab.simulation.node.NodeRun;
@@ -53,6 +54,7 @@ public final class World {
   private final TreeMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
   private final List<SimulatedNode> machines;
   private final Safety safety;
+  private final CancelledWrites cancelledWrites = new CancelledWrites();
   private final ClusterStates states;
   private final SimulatedNetwork network;
   private long nextSession = FIRST_SESSION;
@@ -228,6 +230,10 @@ public final class World {
         .filter(node -> node.address().equals(address))
         .findFirst()
         .orElse(null);
+  }
+
+  public CancelledWrites cancelledWrites() {
+    return cancelledWrites;
   }
 
   public Safety safety() {

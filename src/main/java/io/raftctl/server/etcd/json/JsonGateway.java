@@ -6,6 +6,9 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.node.Cancellation;
+import io.raftctl.server.connection.GrpcTimeout;
+import io.raftctl.server.connection.GuardedCall;
 import io.raftctl.server.connection.RequestReports;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.LeaderRequirement;
@@ -18,10 +21,13 @@ import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Answers the routes below `/v3`, and those below `/v3beta`, which etcd 3.4 serves too.
 ///
@@ -106,13 +112,16 @@ public record JsonGateway(
     Q empty = ((PrototypeMarshaller<Q>) description.getRequestMarshaller()).getMessagePrototype();
     RequestReports.Running report = method.begin(reports, request.client());
     boolean needsLeader = "true".equals(request.headers().get("Grpc-Metadata-Hasleader"));
+    Duration timeout = GrpcTimeout.parse(request.headers().get("Grpc-Timeout"));
+    Cancellation cancellation = request.cancellation();
     Caller caller;
     List<Q> messages;
     try {
       caller =
           report
               .admitted(method.admit(access, request.client(), Entrance.HTTP))
-              .withMemory(request.memory());
+              .withMemory(request.memory())
+              .withCancellation(cancellation);
       if (needsLeader) {
         requirement.check();
       }
@@ -139,6 +148,24 @@ public record JsonGateway(
     }
     CompletableFuture<RouteResponse> response = replies.call(method, caller, messages);
     request.onDisconnect().accept(replies::cancel);
+    if (timeout != null) {
+      endAfter(timeout, replies, cancellation);
+    }
     return response;
+  }
+
+  /// Ends a call at the deadline of its client.
+  private static void endAfter(
+      Duration timeout, JsonReplies<?> replies, Cancellation cancellation) {
+    CompletableFuture<@Nullable Void> deadline = new CompletableFuture<>();
+    cancellation.attach(deadline);
+    var _ =
+        deadline
+            .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .thenRun(
+                () -> {
+                  replies.end(GuardedCall.PAST_DEADLINE.asRuntimeException());
+                  cancellation.cancel();
+                });
   }
 }

@@ -135,13 +135,15 @@ public record ClusterMethods(
             leader
                 .<A>write(
                     caller.withWriteId(null),
-                    onLeader(now -> decode.apply(message, now), encode),
+                    onLeader(caller, now -> decode.apply(message, now), encode),
                     to -> link.send(to, method, message))
                 .thenApply(reply -> ids.withHeader(reply, 0)));
   }
 
   private <A> LeaderForwarder.Local<A> onLeader(
-      Function<MemberChange, MemberRequest> decode, Function<MemberRequest, A> encode) {
+      Caller caller,
+      Function<MemberChange, MemberRequest> decode,
+      Function<MemberRequest, A> encode) {
     return (timeout, reply, failed) ->
         Thread.ofVirtual()
             .name("members")
@@ -153,7 +155,8 @@ public record ClusterMethods(
                     attributes.refresh();
                     MemberRequest request = decode.apply(new MemberChange(served));
                     Duration limit = timeout.compareTo(CHANGE_MAX) < 0 ? timeout : CHANGE_MAX;
-                    switch (Blocking.await(service.attempt(request, limit))) {
+                    switch (Blocking.await(
+                        service.attempt(request, limit, caller.cancellation()))) {
                       case Answer.Done _ -> reply.complete(encode.apply(request));
                       case Answer.Denied _ -> throw new RequestException(Refusal.MEMBERS_NOT_READY);
                       case Answer.Unavailable _ when !request.promote().isEmpty() ->

@@ -7,6 +7,7 @@ import io.raftctl.service.Background;
 import io.raftctl.service.Caller;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.ReplyStream;
+import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.store.LeaderLink;
 import io.raftctl.service.store.ReplicatedStore;
@@ -66,6 +67,10 @@ public record LeaseService(
           store.read(
               timeout,
               keys -> {
+                if (caller.cancellation().isCancelled()) {
+                  state.completeExceptionally(RequestException.dropped());
+                  return;
+                }
                 Runnable answer = () -> state.complete(state(keys, id, false));
                 Runnable done = () -> background.brieflyAfter(Duration.ZERO, answer);
                 renew(keys.leases().get(id), timeout, done, failed);

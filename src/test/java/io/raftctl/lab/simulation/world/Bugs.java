@@ -58,6 +58,15 @@ public final class Bugs {
         }
       };
 
+  /// A node goes on with a write that its client has cancelled.
+  public static final InjectedBug CANCELLATIONS_ARE_IGNORED =
+      new InjectedBug() {
+        @Override
+        public boolean noticesCancellation() {
+          return false;
+        }
+      };
+
   private Bugs() {}
 
   /// @param action replaces each sync of the log

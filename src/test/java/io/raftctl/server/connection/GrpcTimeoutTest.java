@@ -1,4 +1,4 @@
-package io.raftctl.server.grpc;
+package io.raftctl.server.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class CallHeadersTest {
+class GrpcTimeoutTest {
   @ParameterizedTest
   @CsvSource({
     "99999999n, PT0.099999999S",
@@ -19,13 +19,13 @@ class CallHeadersTest {
     "1H, PT1H"
   })
   void timeoutHasTheUnitsOfGrpc(String header, Duration timeout) {
-    assertThat(CallHeaders.timeoutNanos(header)).isEqualTo(timeout.toNanos());
+    assertThat(GrpcTimeout.parse(header)).isEqualTo(timeout);
   }
 
   @ParameterizedTest
   @NullAndEmptySource
   @ValueSource(strings = {"S", "5", "5s", "-5S", "1.5S", "99999999H"})
   void invalidOrHugeTimeoutSetsNoLimit(String header) {
-    assertThat(CallHeaders.timeoutNanos(header)).isEqualTo(Long.MAX_VALUE);
+    assertThat(GrpcTimeout.parse(header)).isNull();
   }
 }

@@ -1,4 +1,4 @@
-package io.raftctl.server.connection;
+package io.raftctl.transport.grpc.bypass;
 
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
@@ -14,7 +14,7 @@ import io.netty.buffer.ByteBufInputStream;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
-import io.raftctl.transport.grpc.FrameWriter;
+import io.raftctl.server.etcd.Listener;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 /// Only the usual case is served here: the whole request is in one frame, and is not compressed.
 /// gRPC gets all other calls, so it still reports the violations of its protocol. The thread that
 /// serves the connection owns this object.
-final class DirectCall<A> extends ServerCall<Object, A> {
+public final class DirectCall<A> extends ServerCall<Object, A> {
   private static final AsciiString POST = AsciiString.of("POST");
   private static final AsciiString CONTENT_TYPE = AsciiString.of("content-type");
   private static final AsciiString GRPC = AsciiString.of("application/grpc");
   private static final AsciiString BINARY = AsciiString.of(Metadata.BINARY_HEADER_SUFFIX);
 
   private final ServerMethodDefinition<Object, A> method;
-  final Http2Headers headers;
+  private final Http2Headers headers;
   private final Attributes attributes;
   private final ReplyFrames frames;
   private final Http2Stream stream;
@@ -107,7 +107,7 @@ final class DirectCall<A> extends ServerCall<Object, A> {
   }
 
   /// Tells the service that the stream is closed.
-  void release() {
+  public void release() {
     if (listener != null && isClosed) {
       listener.onComplete();
     } else if (listener != null) {

@@ -1,4 +1,4 @@
-package io.raftctl.server.connection;
+package io.raftctl.transport.grpc.bypass;
 
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -13,12 +13,13 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
-import io.raftctl.transport.grpc.FrameWriter;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +39,48 @@ final class ReplyFrames {
   private static final byte[] STATUS_OK = new AsciiString("\0\13grpc-status\0010").toByteArray();
 
   private final Http2ConnectionHandler handler;
-  final ChannelHandlerContext ctx;
-  final FrameWriter messages;
+  private final ChannelHandlerContext ctx;
+  private final FrameWriter messages;
+
+  /// Whether the encoder has to write the next headers. After new settings, they may have to
+  /// announce the size of the table of HPACK (RFC 9113, §4.3.1).
+  private boolean headersNeedEncoder;
 
   ReplyFrames(Http2ConnectionHandler handler, ChannelHandlerContext ctx) {
     this.handler = handler;
     this.ctx = ctx;
-    this.messages = new FrameWriter(ctx.channel());
+    this.messages = new FrameWriter(handler, ctx);
+  }
+
+  ChannelHandlerContext ctx() {
+    return ctx;
+  }
+
+  FrameWriter messages() {
+    return messages;
+  }
+
+  void onSettings() {
+    headersNeedEncoder = true;
+  }
+
+  /// Lets the client send this many bytes of a stream before the node has taken any.
+  void widen(Http2Stream stream, int bytes) {
+    Http2LocalFlowController windows = handler.decoder().flowController();
+    int missing = bytes - windows.initialWindowSize(stream);
+    try {
+      if (missing > 0) {
+        windows.incrementWindowSize(stream, missing);
+      }
+    } catch (Http2Exception e) {
+      handler.onError(ctx, false, e);
+    }
   }
 
   /// Writes the headers of a reply, unless they are written already.
   private void begin(Http2Stream stream) {
     if (!stream.isHeadersSent()) {
+      headersNeedEncoder = false;
       handler.encoder().writeHeaders(ctx, stream.id(), headers(), 0, false, ctx.newPromise());
     }
   }
@@ -75,7 +106,7 @@ final class ReplyFrames {
   void finish(Http2Stream stream, @Nullable Message message, Status status, Metadata trailers) {
     if (message == null) {
       writeStatus(stream, status, trailers);
-    } else if (status.isOk() && messages.takesAtOnce(stream, message)) {
+    } else if (status.isOk() && !headersNeedEncoder && messages.takesAtOnce(stream, message)) {
       writeAtOnce(stream, message);
     } else {
       begin(stream);

@@ -1,4 +1,4 @@
-package io.raftctl.transport.grpc;
+package io.raftctl.transport.grpc.bypass;
 
 import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
 import static io.netty.handler.codec.http2.Http2CodecUtil.MAX_FRAME_SIZE_LOWER_BOUND;
@@ -7,7 +7,6 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -17,7 +16,6 @@ import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.jspecify.annotations.Nullable;
 
 /// Writes messages into the HTTP/2 of one connection, past gRPC. The thread that serves the
 /// connection owns it.
@@ -42,27 +40,20 @@ public final class FrameWriter {
   private boolean needsEncoder;
   private boolean isFlushPlanned;
 
-  /// @param socket one that gRPC serves
-  public FrameWriter(Channel socket) {
-    this.ctx = socket.pipeline().context(Http2ConnectionHandler.class);
-    this.handler = (Http2ConnectionHandler) ctx.handler();
+  FrameWriter(Http2ConnectionHandler handler, ChannelHandlerContext ctx) {
+    this.ctx = ctx;
+    this.handler = handler;
     this.windows = handler.encoder().flowController();
   }
 
-  /// The stream that this side has opened last; null if it is closed.
-  @Nullable Http2Stream lastStream() {
-    return handler.connection().stream(handler.connection().local().lastStreamCreated());
-  }
-
-  /// Makes the next message pass through the encoder. After new settings, the encoder may have to
-  /// announce the size of its table of headers. After a ping, the server of gRPC has to see a
-  /// reply, or it would close the connection because of too many pings.
-  public void useEncoderOnce() {
+  /// Makes the next message pass through the encoder. The server of gRPC has to see a reply after
+  /// each ping, or it would close the connection because of too many pings.
+  void onPing() {
     needsEncoder = true;
   }
 
   /// The bytes that the other side takes now.
-  public int window(Http2Stream stream) {
+  int window(Http2Stream stream) {
     Http2Stream all = handler.connection().connectionStream();
     return Math.min(windows.windowSize(stream), windows.windowSize(all));
   }
@@ -78,7 +69,7 @@ public final class FrameWriter {
   }
 
   /// Whether [#addFrames] may take a message now.
-  public boolean takesAtOnce(Http2Stream stream, Message message) {
+  boolean takesAtOnce(Http2Stream stream, Message message) {
     return !needsEncoder
         && length(message) <= AT_ONCE_BYTES_MAX
         && isReady(stream)
@@ -86,7 +77,7 @@ public final class FrameWriter {
   }
 
   /// The length of a message with its prefix.
-  public static int length(Message message) {
+  static int length(Message message) {
     return PREFIX_BYTES + message.getSerializedSize();
   }
 
@@ -102,7 +93,7 @@ public final class FrameWriter {
   }
 
   /// Writes a message. The headers of the stream must be written.
-  public ChannelFuture write(Http2Stream stream, Message message) {
+  ChannelFuture write(Http2Stream stream, Message message) {
     int length = length(message);
     if (!takesAtOnce(stream, message)) {
       return writePiece(stream, Unpooled.wrappedBuffer(encode(message, new byte[length])));
@@ -114,13 +105,13 @@ public final class FrameWriter {
   }
 
   /// Writes any part of a message through the encoder.
-  public ChannelFuture writePiece(Http2Stream stream, ByteBuf piece) {
+  ChannelFuture writePiece(Http2Stream stream, ByteBuf piece) {
     needsEncoder = false;
     return handler.encoder().writeData(ctx, stream.id(), piece, 0, false, ctx.newPromise());
   }
 
   /// Adds the frames of a message to a buffer, which the caller has to write at once.
-  public void addFrames(ByteBuf buffer, Http2Stream stream, Message message) {
+  void addFrames(ByteBuf buffer, Http2Stream stream, Message message) {
     byte[] bytes = encode(message, SCRATCH.get());
     int end = length(message);
     for (int at = 0; at < end; at += MAX_FRAME_SIZE_LOWER_BOUND) {
@@ -137,12 +128,12 @@ public final class FrameWriter {
   }
 
   /// RFC 9113, §4.1.
-  public static void addFrameHeader(ByteBuf to, int length, byte type, int flags, Http2Stream of) {
+  static void addFrameHeader(ByteBuf to, int length, byte type, int flags, Http2Stream of) {
     to.writeInt(length << 8 | type).writeByte(flags).writeInt(of.id());
   }
 
   /// Sends the written messages after the tasks that wait now, so that they share a packet.
-  public void flushSoon() {
+  void flushSoon() {
     if (!isFlushPlanned) {
       isFlushPlanned = true;
       ctx.executor()
@@ -154,7 +145,7 @@ public final class FrameWriter {
     }
   }
 
-  public void flush() {
+  void flush() {
     handler.flush(ctx);
   }
 }

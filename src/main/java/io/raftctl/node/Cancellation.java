@@ -1,0 +1,106 @@
+package io.raftctl.node;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the client of a request has given up: it has cancelled the call, closed its connection,
+/// or passed its deadline. Any thread may call.
+///
+/// Such a client may already have written a newer value. So each place at which a request waits
+/// checks this before the request leaves the node, whether for the leader or for the log.
+public final class Cancellation {
+  /// For the requests of the node itself.
+  public static final Cancellation NEVER = new Cancellation();
+
+  /// Null if the client has set no deadline.
+  private final @Nullable LongSupplier clock;
+
+  private final long deadlineNanos;
+  private volatile boolean isCancelled;
+  private volatile boolean forbidsRetries;
+
+  /// The work that is cancelled with the request; null while there is none. Guarded by this object.
+  private @Nullable Set<CompletableFuture<?>> attached;
+
+  /// For a client without a deadline.
+  public Cancellation() {
+    this.clock = null;
+    this.deadlineNanos = 0;
+  }
+
+  /// For a client whose deadline is `timeout` from now.
+  public Cancellation(LongSupplier clockNanos, Duration timeout) {
+    this.clock = clockNanos;
+    this.deadlineNanos = clockNanos.getAsLong() + timeout.toNanos();
+  }
+
+  /// Repeating it is safe.
+  public void cancel() {
+    Set<CompletableFuture<?>> ended;
+    synchronized (this) {
+      isCancelled = !equals(NEVER);
+      ended = attached;
+      attached = null;
+    }
+    if (ended != null) {
+      ended.forEach(work -> work.cancel(true));
+    }
+  }
+
+  public boolean isCancelled() {
+    return isCancelled || isPastDeadline();
+  }
+
+  public boolean isPastDeadline() {
+    return clock != null && clock.getAsLong() - deadlineNanos >= 0;
+  }
+
+  /// The shorter of `limit` and the time until the deadline.
+  public Duration atMost(Duration limit) {
+    return clock == null
+        ? limit
+        : Duration.ofNanos(Math.clamp(deadlineNanos - clock.getAsLong(), 0, limit.toNanos()));
+  }
+
+  /// Lets only the first attempt go on, for a client that may or may not be gone.
+  public void forbidRetries() {
+    forbidsRetries = true;
+  }
+
+  /// Whether the request may be sent after it has waited.
+  public boolean allowsRetry() {
+    return !forbidsRetries && !isCancelled();
+  }
+
+  /// Cancels `work` when [#cancel] is called, or at once if it has been.
+  public void attach(CompletableFuture<?> work) {
+    if (equals(NEVER)) {
+      return;
+    }
+    if (add(work)) {
+      var _ = work.whenComplete((_, _) -> remove(work));
+    } else {
+      work.cancel(true);
+    }
+  }
+
+  @SuppressWarnings("UndefinedEquals") // Futures are equal only to themselves.
+  private synchronized boolean add(CompletableFuture<?> work) {
+    if (isCancelled) {
+      return false;
+    }
+    attached = attached == null ? new LinkedHashSet<>() : attached;
+    return attached.add(work);
+  }
+
+  @SuppressWarnings("UndefinedEquals")
+  private synchronized void remove(CompletableFuture<?> work) {
+    if (attached != null) {
+      attached.remove(work);
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.raftctl.transport.grpc.bypass;
+
+import io.grpc.Attributes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListener;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// One HTTP/2 connection of a server. It sees the frames before grpc-java does, because grpc-java
+/// keeps all that arrives, and shows a message only once it is complete.
+@SuppressWarnings("FutureReturnValueIgnored") // A write that fails ends the connection.
+public final class ServerConnection {
+  /// Decides what becomes of each stream.
+  public interface Listener {
+    /// The headers of a request have arrived. grpc-java gets them only through
+    /// [ServerStream#passHeaders].
+    void onStream(ServerStream stream);
+
+    /// @param isBusy whether any stream is open
+    void onBusy(boolean isBusy);
+  }
+
+  private final Http2ConnectionHandler handler;
+  private final Channel channel;
+  private final Attributes attributes;
+  private final Listener listener;
+  private final Http2Connection http2;
+  private final Http2Connection.PropertyKey key;
+  private final Http2FrameListener grpc;
+  private @Nullable ReplyFrames frames;
+
+  ServerConnection(
+      Http2ConnectionHandler handler, Channel channel, Attributes attributes, Listener listener) {
+    this.handler = handler;
+    this.channel = channel;
+    this.attributes = attributes;
+    this.listener = listener;
+    this.http2 = handler.connection();
+    this.key = http2.newKey();
+    this.grpc = handler.decoder().frameListener();
+    handler.decoder().frameListener(new Frames());
+    http2.addListener(new Streams());
+  }
+
+  /// Lets the client send this many bytes on the whole connection without waiting.
+  public void widenWindow(int bytes) {
+    frames().widen(http2.connectionStream(), bytes);
+  }
+
+  /// Sets the bytes that the client may send on each stream without waiting.
+  public void setStreamWindow(int bytes) {
+    ChannelHandlerContext ctx = frames().ctx();
+    handler
+        .encoder()
+        .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
+  }
+
+  /// The listeners of the open streams.
+  public List<ServerStream.Listener> streamListeners() {
+    List<ServerStream.Listener> all = new ArrayList<>();
+    try {
+      http2.forEachActiveStream(
+          open -> {
+            listenerOf(open).ifPresent(all::add);
+            return true;
+          });
+    } catch (Http2Exception e) {
+      throw new AssertionError("the visitor throws nothing", e);
+    }
+    return all;
+  }
+
+  /// The client retries the calls that the node has not seen on a new connection.
+  public void sendGoAway() {
+    ChannelHandlerContext ctx = channel.pipeline().context(handler);
+    if (ctx != null) {
+      int last = http2.remote().lastStreamCreated();
+      handler.goAway(
+          ctx, last, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
+      ctx.flush();
+    }
+  }
+
+  private Optional<ServerStream.Listener> listenerOf(Http2Stream open) {
+    return open.getProperty(key) instanceof ServerStream stream
+        ? Optional.ofNullable(stream.listener())
+        : Optional.empty();
+  }
+
+  /// The handler of grpc-java is in the pipeline from the first frame on.
+  private ReplyFrames frames() {
+    if (frames == null) {
+      frames = new ReplyFrames(handler, channel.pipeline().context(handler));
+    }
+    return frames;
+  }
+
+  private final class Frames extends Http2FrameListenerDecorator {
+    Frames() {
+      super(grpc);
+    }
+
+    @Override
+    public void onHeadersRead(
+        ChannelHandlerContext ctx,
+        int id,
+        Http2Headers headers,
+        int dependency,
+        short weight,
+        boolean exclusive,
+        int padding,
+        boolean isLast) {
+      Http2Stream open = http2.stream(id);
+      if (open.getProperty(key) instanceof ServerStream stream) {
+        stream.receive(
+            Unpooled.EMPTY_BUFFER, isLast); // No service reads the trailers of a request.
+      } else {
+        ServerStream stream =
+            new ServerStream(handler, grpc, frames(), attributes, open, headers, isLast);
+        open.setProperty(key, stream);
+        ServerConnection.this.listener.onStream(stream);
+      }
+    }
+
+    @Override
+    public int onDataRead(
+        ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean isLast) {
+      ServerStream stream = http2.stream(id).getProperty(key);
+      return padding + (stream == null ? data.readableBytes() : stream.receive(data, isLast));
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings)
+        throws Http2Exception {
+      frames().onSettings();
+      super.onSettingsRead(ctx, settings);
+    }
+
+    @Override
+    public void onPingRead(ChannelHandlerContext ctx, long data) throws Http2Exception {
+      frames().messages().onPing();
+      super.onPingRead(ctx, data);
+    }
+  }
+
+  private final class Streams extends Http2ConnectionAdapter {
+    @Override
+    public void onStreamActive(Http2Stream stream) {
+      if (http2.numActiveStreams() == 1) {
+        listener.onBusy(true);
+      }
+    }
+
+    @Override
+    public void onStreamHalfClosed(Http2Stream stream) {
+      if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+        listenerOf(stream).ifPresent(ServerStream.Listener::onRepliedEarly);
+      }
+    }
+
+    @Override
+    public void onStreamClosed(Http2Stream stream) {
+      listenerOf(stream).ifPresent(ServerStream.Listener::onClosed);
+      if (http2.numActiveStreams() == 0) {
+        listener.onBusy(false);
+      }
+    }
+  }
+}

@@ -1,0 +1,22 @@
+/// All code that works on HTTP/2 below grpc-java, or uses its internal classes. `ArchitectureTest`
+/// keeps both out of every other package. The thread that serves the sockets owns all state.
+///
+/// ```
+/// SharedPort --preface of HTTP/2--> ServerConnection --> ServerStream --+--> grpc-java
+///                                                                       +--> DirectCall
+///        PeerWriter --> FrameWriter <-- ReplyFrames <-- replies
+/// ```
+///
+/// Read [Bypass] first, then [ServerConnection]. The code relies on three facts that the libraries
+/// do not promise. `LibraryAssumptionsTest` fails if an update changes one of them.
+/// - Netty's flow controller accepts a negative increment of a window ([FrameWriter]).
+/// - grpc-java keeps a frame listener that has replaced its own, and accepts frames that are passed
+///   on later, or never ([ServerConnection]).
+/// - grpc-java forgives the pings of a client once a frame has passed through its encoder
+///   ([FrameWriter#onPing]).
+///
+/// The package knows no budget, service or route.
+@NullMarked
+package io.raftctl.transport.grpc.bypass;
+
+import org.jspecify.annotations.NullMarked;
