@@ -107,7 +107,8 @@ class ProxyEndToEndTest {
             .collect(Collectors.joining(" ", "http { access_log off; ", ""));
     Path file =
         Files.writeString(
-            folder.resolve(proxy + ".conf"), configuration(proxy, port).replace("http {", files));
+            folder.resolve(proxy + ".conf"),
+            configuration(proxy, port).replaceFirst("http \\{", files));
     List<String> command = new ArrayList<>(List.of(Etcd.program(proxy).toString()));
     command.addAll(List.of(options));
     command.add(file.toString());
@@ -120,10 +121,7 @@ class ProxyEndToEndTest {
         proxy + " serves the HTTP routes",
         () -> {
           assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
-          return Order.of(folder, "curl", "-sf", "--cacert", "ca.crt", client.url + "/health")
-                  .run()
-                  .exit()
-              == 0;
+          return client.isHealthy();
         });
     Order watch = members.ctlCommand(client.url, ROOT + "watch --rev 1 " + proxy + "/mark");
     processes.add(watch.start(client.events, folder.resolve(proxy + "-watch.log")));
@@ -148,8 +146,8 @@ class ProxyEndToEndTest {
       this.channel = Channels.open(io, new InetSocketAddress("127.0.0.1", port), trust);
     }
 
-    /// @return false if the proxy has found no node, or the node no leader
-    boolean put() {
+    /// Throws UNAVAILABLE if the proxy has found no node, or the node no leader.
+    void put() {
       Metadata headers = new Metadata();
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
       ByteString key = ByteString.copyFromUtf8(name + "/" + acknowledged);
@@ -173,16 +171,25 @@ class ProxyEndToEndTest {
           token = AuthGrpc.newBlockingStub(channel).authenticate(login).getToken();
           logins++;
         }
-        return true;
       } catch (StatusRuntimeException e) {
         assertThat(e.getStatus().getCode()).as(name + ": " + e).isEqualTo(Status.Code.UNAVAILABLE);
-        return false;
+        throw e;
       }
+    }
+
+    boolean isHealthy() throws Exception {
+      return Order.of(folder, "curl", "-sf", "--cacert", "ca.crt", url + "/health").run().exit()
+          == 0;
     }
 
     void awaitPuts(int count) {
       long wanted = acknowledged + count;
-      Await.until(name + " takes puts", () -> put() && acknowledged >= wanted);
+      Await.until(
+          name + " takes puts",
+          () -> {
+            put();
+            return acknowledged >= wanted;
+          });
     }
   }
 
@@ -202,10 +209,11 @@ class ProxyEndToEndTest {
     for (ProxyClient client : clients) {
       client.awaitPuts(3);
       for (int round = 0; round < 10; round++) {
+        assertThat(client.isHealthy()).as("HTTP between calls of gRPC").isTrue();
         client.token = "expired.1";
         int before = client.logins;
-        assertThat(client.put()).as("the refusal has passed %s", client.name).isTrue();
-        assertThat(client.logins).isEqualTo(before + 1);
+        client.put();
+        assertThat(client.logins).as("logins through %s", client.name).isEqualTo(before + 1);
       }
     }
 
