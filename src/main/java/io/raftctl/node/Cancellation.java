@@ -22,6 +22,7 @@ public final class Cancellation {
   private final long deadlineNanos;
   private volatile boolean isCancelled;
   private volatile boolean forbidsRetries;
+  private volatile Runnable readConnection = () -> {};
 
   /// The work that is cancelled with the request; null while there is none. Guarded by this object.
   private @Nullable Set<CompletableFuture<?>> attached;
@@ -49,6 +50,18 @@ public final class Cancellation {
     if (ended != null) {
       ended.forEach(work -> work.cancel(true));
     }
+  }
+
+  /// @param read processes what has arrived on the client's connection
+  public void refreshBy(Runnable read) {
+    readConnection = read;
+  }
+
+  /// Looks for a cancellation that has arrived but is still unread. A node that is overloaded, or
+  /// has just started, may read a socket only a few times a second. Only a task of the thread that
+  /// serves the sockets may call this.
+  public void refresh() {
+    readConnection.run();
   }
 
   public boolean isCancelled() {

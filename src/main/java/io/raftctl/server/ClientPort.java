@@ -49,11 +49,13 @@ record ClientPort(Server server, PortSniffer connections) implements AutoCloseab
             .bossEventLoopGroup(io.group())
             .workerEventLoopGroup(io.group())
             .channelType(NioServerSocketChannel.class)
-            // Each connection gets one read in turn, so that a burst of calls delays heartbeats
-            // less.
+            // Each connection gets two reads in turn, so that a burst of calls delays heartbeats
+            // less. The second one finds the end of a connection before its request is served.
             .withChildOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
-                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
+                new AdaptiveRecvByteBufAllocator()
+                    .respectMaybeMoreData(false)
+                    .maxMessagesPerRead(2))
             .directExecutor() // No service blocks.
             .handshakeTimeout(HANDSHAKE_MAX.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(Channels.INBOUND_BYTES_MAX)

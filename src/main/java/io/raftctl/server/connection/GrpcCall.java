@@ -160,6 +160,7 @@ final class GrpcCall implements ServerStream.Listener {
 
   void begin() {
     stream.listen(this);
+    cancellation.refreshBy(stream::readConnection);
     Status lack = admit();
     if (lack != null) {
       refuse(lack);
@@ -391,6 +392,11 @@ final class GrpcCall implements ServerStream.Listener {
   @Override
   public void onRepliedEarly() {
     stream.executor().execute(() -> stream.close(ServerStream.Reset.DONE));
+  }
+
+  @Override
+  public void onDisconnected() {
+    cancellation.cancel();
   }
 
   @Override

@@ -35,6 +35,7 @@ import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.store.request.Request;
 import io.raftctl.store.request.Result;
 import io.raftctl.transport.grpc.IoThread;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,13 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdLink implements LeaderLink {
   private final ServedNode served;
   private final PeerChannels channels;
+  private final IoThread io;
   private final PutBatches batches;
 
   public EtcdLink(ServedNode served, PeerChannels channels, IoThread io) {
     this.served = served;
     this.channels = channels;
+    this.io = io;
     this.batches = new PutBatches(this::sendBatch, io);
   }
 
@@ -147,24 +150,37 @@ public final class EtcdLink implements LeaderLink {
     if (leader == null || client.isCancelled()) {
       return CompletableFuture.failedFuture(unsent());
     }
-    Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
-    CompletableFuture<A> call =
-        channels.call(
-            leader, method, request, headers, client.atMost(to.caller().timeout()), false);
-    client.attach(call);
-    return withProblems(call);
+    // The request waits here and not in gRPC, so that it can look for a cancellation last of all.
+    Duration timeout = to.caller().timeout();
+    long startNanos = System.nanoTime();
+    return channels
+        .connect(leader, client.atMost(timeout))
+        .thenComposeAsync(
+            _ -> {
+              client.refresh();
+              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+              return sendNow(
+                  to, method, request, client.atMost(left.isPositive() ? left : Duration.ZERO));
+            },
+            io::execute);
   }
 
-  /// A batch never waits for a connection, because one of its clients could give up meanwhile.
   private CompletableFuture<PutBatchReply> sendBatch(Forwarding to, PutBatch puts) {
+    return sendNow(to, RelayGrpc.getPutsMethod(), puts, to.caller().timeout());
+  }
+
+  /// Never waits for a connection, because the client could give up meanwhile.
+  private <Q, A> CompletableFuture<A> sendNow(
+      Forwarding to, MethodDescriptor<Q, A> method, Q request, Duration timeout) {
     Address leader = address(to.leader());
-    if (leader == null) {
+    Cancellation client = to.caller().cancellation();
+    if (leader == null || client.isCancelled() || timeout.isZero()) {
       return CompletableFuture.failedFuture(unsent());
     }
     Metadata headers = CallHeaders.passingOn(served.node(), to.caller());
-    return withProblems(
-        channels.callIfConnected(
-            leader, RelayGrpc.getPutsMethod(), puts, headers, to.caller().timeout()));
+    CompletableFuture<A> call = channels.callIfConnected(leader, method, request, headers, timeout);
+    client.attach(call);
+    return withProblems(call);
   }
 
   private boolean isConnected(NodeId leader) {

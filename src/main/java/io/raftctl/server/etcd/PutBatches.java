@@ -2,6 +2,7 @@ package io.raftctl.server.etcd;
 
 import io.grpc.Status;
 import io.raftctl.api.Refusal;
+import io.raftctl.node.Cancellation;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.v1.PutBatch;
 import io.raftctl.proto.v1.PutBatchReply;
@@ -112,15 +113,40 @@ final class PutBatches {
     underWay += batch.size();
     PutBatch.Builder puts = PutBatch.newBuilder();
     batch.forEach(put -> puts.addPuts(put.request));
-    Put longest = Collections.max(batch, Comparator.comparing(put -> put.to.caller().timeout()));
+    Forwarding longest =
+        Collections.max(batch, Comparator.comparing(put -> put.to.caller().timeout())).to;
+    Cancellation ofAll = new Cancellation();
+    cancelAfterAll(batch, batch.size() - 1, ofAll);
+    Forwarding to =
+        new Forwarding(longest.leader(), longest.caller().withCancellation(ofAll), false);
     var _ =
         relay
-            .apply(longest.to, puts.build())
+            .apply(to, puts.build())
             .whenCompleteAsync((reply, failure) -> answer(batch, reply, failure), io::execute);
+  }
+
+  /// Cancels a batch once the clients of its puts up to `last` have given up, so that a leader that
+  /// has not read it yet drops it. It waits for one client at a time, which costs least.
+  private void cancelAfterAll(List<Put> batch, int last, Cancellation ofAll) {
+    if (last < 0) {
+      ofAll.cancel();
+      return;
+    }
+    Put put = batch.get(last);
+    CompletableFuture<Void> wanted = new CompletableFuture<>();
+    var _ =
+        wanted.whenComplete(
+            (_, _) -> {
+              if (!put.result.isDone()) {
+                io.execute(() -> cancelAfterAll(batch, last - 1, ofAll));
+              }
+            });
+    put.to.caller().cancellation().attach(wanted);
   }
 
   /// Drops the puts whose clients have given up while they waited for the batch.
   private static List<Put> withoutCancelled(List<Put> puts) {
+    puts.forEach(put -> put.to.caller().cancellation().refresh());
     List<Put> wanted = new ArrayList<>(puts.size());
     for (Put put : puts) {
       if (put.to.caller().cancellation().isCancelled()) {

@@ -132,6 +132,43 @@ public final class PeerChannels implements AutoCloseable {
     return connection != null && connection.isReady();
   }
 
+  /// Opens a connection, unless there is one.
+  ///
+  /// @return completes once [#isConnected] holds, the attempt has failed, or the time is over
+  public CompletableFuture<Void> connect(Address address, Duration timeout) {
+    Kept found = current(address);
+    if (found != null && found.isReady()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    io.schedule(timeout, () -> ended.complete(null));
+    Thread.ofVirtual()
+        .name("resolve " + address)
+        .start(
+            () -> {
+              try {
+                Kept opened = found == null ? open(address) : found;
+                io.execute(() -> awaitAttempt(address, opened, ended));
+              } catch (UnknownHostException e) {
+                ended.complete(null);
+              }
+            });
+    return ended;
+  }
+
+  private void awaitAttempt(Address address, Kept connection, CompletableFuture<Void> ended) {
+    ConnectivityState now = connection.channel.getState(true);
+    if (now == ConnectivityState.IDLE || now == ConnectivityState.CONNECTING) {
+      connection.channel.notifyWhenStateChanged(
+          now, () -> io.execute(() -> awaitAttempt(address, connection, ended)));
+      return;
+    }
+    if (now != ConnectivityState.READY) {
+      giveUp(address, connection);
+    }
+    ended.complete(null);
+  }
+
   /// Like [#call], but the request is sent at once or never.
   public <Q, A> CompletableFuture<A> callIfConnected(
       Address address,

@@ -12,6 +12,8 @@ import io.raftctl.security.TlsProtocols;
 import io.raftctl.security.netty.NettyTls;
 import io.raftctl.server.connection.Connection;
 import io.raftctl.transport.grpc.RateLimitedLog;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 
@@ -21,6 +23,12 @@ import javax.net.ssl.SSLSession;
 /// connections whose client has shown a certificate of another authority are closed. All others
 /// stay open.
 final class TlsConnections {
+  /// Computes the keys and signatures of handshakes, so that they do not delay other connections.
+  /// nginx opens a new connection after each cancelled call.
+  private static final Executor HANDSHAKES =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("TLS handshakes").daemon().factory());
+
   private final TlsIdentity identity;
   private final boolean asks;
   private final TlsProtocols protocols;
@@ -63,7 +71,8 @@ final class TlsConnections {
       context = used;
     }
     int version = used.version;
-    SslHandler handler = used.tls.newHandler(ctx.alloc());
+    SslHandler handler =
+        used.tls.newHandler(ctx.alloc(), step -> computeWhileOpen(ctx.channel(), step));
     handler
         .handshakeFuture()
         .addListener(
@@ -73,6 +82,16 @@ final class TlsConnections {
               }
             });
     return handler;
+  }
+
+  /// After a burst, most of the waiting handshakes may belong to clients that have given up.
+  private static void computeWhileOpen(Channel connection, Runnable step) {
+    HANDSHAKES.execute(
+        () -> {
+          if (connection.isActive()) {
+            step.run();
+          }
+        });
   }
 
   private void begun(Channel connection, int version) {

@@ -74,7 +74,7 @@ final class SmallPort implements AutoCloseable {
   /// The puts that have arrived. Those with the key `wait` get no answer.
   final Queue<PutRequest> puts = new ConcurrentLinkedQueue<>();
 
-  private final IoThread io = new IoThread("small-port");
+  final IoThread io = new IoThread("small-port");
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
   private final Server server;

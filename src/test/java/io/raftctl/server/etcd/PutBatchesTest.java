@@ -177,4 +177,35 @@ class PutBatchesTest {
       }
     }
   }
+
+  @Test
+  void batchIsCancelledOnceAllItsClientsHaveGivenUp() throws Exception {
+    CompletableFuture<Cancellation> ofBatch = new CompletableFuture<>();
+    List<Cancellation> clients = List.of(new Cancellation(), new Cancellation());
+    try (IoThread io = new IoThread("test")) {
+      PutBatches batches =
+          new PutBatches(
+              (to, _) -> {
+                ofBatch.complete(to.caller().cancellation());
+                return new CompletableFuture<>();
+              },
+              io);
+      io.execute(
+          () -> {
+            for (Cancellation client : clients) {
+              Caller caller = Caller.NODE.withCancellation(client);
+              var _ =
+                  batches.add(
+                      new LeaderForwarder.Forwarding(new NodeId("2"), caller, false), put(1));
+            }
+          });
+      Cancellation batch = ofBatch.get();
+
+      clients.getLast().cancel();
+      assertThat(io.group().submit(batch::isCancelled).get()).isFalse();
+
+      clients.getFirst().cancel();
+      Await.until("the batch is cancelled", batch::isCancelled);
+    }
+  }
 }

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,9 @@ public final class ServerConnection {
     void onBusy(boolean isBusy);
   }
 
+  /// A read that is younger than this is not repeated.
+  private static final long FRESH_NANOS = Duration.ofMillis(2).toNanos();
+
   private final Http2ConnectionHandler handler;
   private final Channel channel;
   private final Attributes attributes;
@@ -42,6 +47,7 @@ public final class ServerConnection {
   private final Http2Connection.PropertyKey key;
   private final Http2FrameListener grpc;
   private @Nullable ReplyFrames frames;
+  private long readNanos = System.nanoTime() - FRESH_NANOS;
 
   ServerConnection(
       Http2ConnectionHandler handler, Channel channel, Attributes attributes, Listener listener) {
@@ -54,6 +60,9 @@ public final class ServerConnection {
     this.grpc = handler.decoder().frameListener();
     handler.decoder().frameListener(new Frames());
     http2.addListener(new Streams());
+    channel
+        .closeFuture()
+        .addListener(_ -> streamListeners().forEach(ServerStream.Listener::onDisconnected));
   }
 
   /// Lets the client send this many bytes on the whole connection without waiting.
@@ -95,6 +104,18 @@ public final class ServerConnection {
     }
   }
 
+  /// Reads the socket without waiting for the selector, unless the connection is held back.
+  void readAgain() {
+    if (System.nanoTime() - readNanos >= FRESH_NANOS
+        && channel.eventLoop().inEventLoop()
+        && channel.isActive()
+        && channel.config().isAutoRead()
+        && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+      socket.read();
+      readNanos = System.nanoTime();
+    }
+  }
+
   private Optional<ServerStream.Listener> listenerOf(Http2Stream open) {
     return open.getProperty(key) instanceof ServerStream stream
         ? Optional.ofNullable(stream.listener())
@@ -130,7 +151,8 @@ public final class ServerConnection {
             Unpooled.EMPTY_BUFFER, isLast); // No service reads the trailers of a request.
       } else {
         ServerStream stream =
-            new ServerStream(handler, grpc, frames(), attributes, open, headers, isLast);
+            new ServerStream(
+                ServerConnection.this, handler, grpc, frames(), attributes, open, headers, isLast);
         open.setProperty(key, stream);
         ServerConnection.this.listener.onStream(stream);
       }

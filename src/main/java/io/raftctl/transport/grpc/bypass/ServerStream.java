@@ -47,6 +47,9 @@ public final class ServerStream {
 
     void onClosed();
 
+    /// The connection has ended. [#onClosed] follows only after the tasks that are already waiting.
+    default void onDisconnected() {}
+
     /// Called once a second. It ends the stream if its client has stopped sending or reading.
     void endIfStalled();
   }
@@ -66,6 +69,7 @@ public final class ServerStream {
     }
   }
 
+  private final ServerConnection connection;
   private final Http2ConnectionHandler handler;
   private final Http2FrameListener grpc;
   private final ReplyFrames frames;
@@ -78,6 +82,7 @@ public final class ServerStream {
   private @Nullable Listener listener;
 
   ServerStream(
+      ServerConnection connection,
       Http2ConnectionHandler handler,
       Http2FrameListener grpc,
       ReplyFrames frames,
@@ -85,6 +90,7 @@ public final class ServerStream {
       Http2Stream stream,
       Http2Headers headers,
       boolean isLast) {
+    this.connection = connection;
     this.handler = handler;
     this.grpc = grpc;
     this.frames = frames;
@@ -112,6 +118,14 @@ public final class ServerStream {
     }
     passData(data, isLast);
     return 0;
+  }
+
+  /// Processes the frames that have arrived on the connection, ahead of its turn. Never call it
+  /// while a frame is being processed.
+  public void readConnection() {
+    if (!isClosed()) {
+      connection.readAgain();
+    }
   }
 
   public Channel channel() {
