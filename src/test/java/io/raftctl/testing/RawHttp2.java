@@ -149,6 +149,11 @@ public final class RawHttp2 implements AutoCloseable {
     return frames;
   }
 
+  /// To the node, it looks like a closed connection.
+  public void stopSending() throws IOException {
+    socket.shutdownOutput();
+  }
+
   @Override
   public void close() throws IOException {
     socket.close();

@@ -48,7 +48,7 @@ class UnreadCancellationTest {
               .submit(
                   () -> {
                     if (closesConnection) {
-                      client.close();
+                      client.stopSending();
                     } else {
                       byte[] code =
                           ByteBuffer.allocate(4).putInt((int) Http2Error.CANCEL.code()).array();
