@@ -51,6 +51,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,10 @@ public final class NodeServer implements AutoCloseable {
   /// The longest time for which a stopping leader waits for a new leader, if messages are not
   /// delayed.
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(2);
+
+  /// The longest time for which a stopping node waits for the requests in progress, if messages are
+  /// not delayed.
+  private static final Duration FINISH_MAX = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
   private final Pages pages;
@@ -198,7 +203,11 @@ public final class NodeServer implements AutoCloseable {
         new LivePage(
             pages.live(),
             new LiveEvents(knownMembers::members, served.credentials(), events, clock));
-    HttpPort operatorPort = bindPorts(served, admin, page, peerService(faults, traffic));
+    Budget budget = new Budget(Runtime.getRuntime().maxMemory());
+    Connections connections =
+        new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
+    HttpPort operatorPort =
+        bindPorts(served, admin, page, peerService(faults, traffic), connections);
     // Not earlier: if this node is started twice, the second process finds its ports in use, and
     // must leave the file of the first one.
     new ReadyFile(settings.readyFile()).delete();
@@ -231,18 +240,22 @@ public final class NodeServer implements AutoCloseable {
       taken.push(new ProgramHealthCheck(served, program, admin, log::warn).start());
     }
     introduce(served, admin);
+    taken.push(() -> finishRequests(connections));
     taken.push(this::handOver);
     operatorPort.start();
     new ReadyFile(settings.readyFile()).write(readyLine());
   }
 
   /// Binds all ports. All of them answer at once, except the port for operators.
-  private HttpPort bindPorts(ServedNode served, PeerAdmin admin, LivePage page, PeerService peers) {
+  private HttpPort bindPorts(
+      ServedNode served,
+      PeerAdmin admin,
+      LivePage page,
+      PeerService peers,
+      Connections connections) {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log::warn);
-    Budget budget = new Budget(Runtime.getRuntime().maxMemory());
-    Connections connections =
-        new Connections(budget, Connections.CLIENTS_MAX, io.group().next(), log::warn);
+
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =
@@ -448,8 +461,16 @@ public final class NodeServer implements AutoCloseable {
     }
   }
 
-  /// Hands over the leadership, stops the node, and closes the ports. The ports are closed last, so
-  /// that clients still learn that the outcome of their pending commands is unknown.
+  private void finishRequests(Connections connections) {
+    Duration limit = FINISH_MAX.plus(settings.messageDelay().multipliedBy(4));
+    CompletableFuture.anyOf(connections.drain(), halted)
+        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /// Hands over the leadership, answers the requests in progress, stops the node, and closes the
+  /// ports. The ports are closed last, so that the clients of commands that are still pending learn
+  /// that their outcome is unknown.
   @Override
   public synchronized void close() {
     while (!taken.isEmpty()) {

@@ -30,8 +30,11 @@ public final class Connection {
     /// Ends the requests and replies that have stalled. Called once a second while there are any.
     void endStalled();
 
-    /// Tells the client, if the protocol can, that the node closes the connection.
-    default void sendGoAway() {}
+    /// Tells the client to send further requests on another connection.
+    void refuseNewRequests();
+
+    /// Whether a request is in progress that gets its whole reply soon, unlike a watch or a lock.
+    boolean hasShortRequest();
   }
 
   Connection(Connections all, Channel channel, boolean ofOperators, int bytes) {
@@ -93,9 +96,22 @@ public final class Connection {
     }
   }
 
+  /// Lets the requests in progress end. A member goes on, because its messages complete them.
+  void drain() {
+    if (protocol == null) {
+      disconnect(channel);
+    } else if (!isMember) {
+      protocol.refuseNewRequests();
+    }
+  }
+
+  boolean hasShortRequest() {
+    return protocol != null && protocol.hasShortRequest();
+  }
+
   void evict() {
     if (protocol != null) {
-      protocol.sendGoAway();
+      protocol.refuseNewRequests();
     }
     disconnect(channel);
   }

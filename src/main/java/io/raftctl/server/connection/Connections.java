@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -48,6 +49,8 @@ public final class Connections {
   /// The number of pieces of long replies that are sent before all sockets are served again.
   private static final int PIECES_PER_TURN = 8;
 
+  private static final int DRAIN_CHECK_MILLIS = 5;
+
   /// The bytes of the messages of etcd's services. Any thread may read them.
   public final LongAdder etcdSentBytes = new LongAdder();
 
@@ -77,6 +80,7 @@ public final class Connections {
 
   private long refusalsSeen;
   private boolean requestsAreRefused;
+  private boolean isDraining;
 
   /// The kinds of places that a connection can have.
   enum Place {
@@ -98,7 +102,8 @@ public final class Connections {
     var _ = thread.scheduleAtFixedRate(this::passSecond, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// Registers a new connection. Closes it if members and operators use the whole allowance.
+  /// Registers a new connection. Closes it if members and operators use the whole allowance, or if
+  /// the node is stopping.
   ///
   /// @param ofOperators whether it has arrived at a port for operators or for monitoring
   /// @param mayUseTls whether that port accepts TLS
@@ -107,7 +112,7 @@ public final class Connections {
         new Connection(this, channel, ofOperators, mayUseTls ? TLS_BYTES : PLAIN_BYTES);
     open.add(connection);
     openCount = open.size();
-    if (!takeClientPlace(connection) && !takeGuestPlace(connection)) {
+    if (isDraining || (!takeClientPlace(connection) && !takeGuestPlace(connection))) {
       connection.evict();
     }
     channel.closeFuture().addListener(_ -> remove(connection));
@@ -192,6 +197,34 @@ public final class Connections {
       idle.add(connection);
     } else {
       idle.remove(connection);
+    }
+  }
+
+  /// Refuses new connections and new requests of clients, for a node that stops. Any thread may
+  /// call.
+  ///
+  /// If a connection ends while a write is in progress, its client does not learn the outcome.
+  /// HAProxy even reports such a call as refused, and then gRPC's clients send it again.
+  ///
+  /// @return completes once no short request is in progress
+  public CompletableFuture<Void> drain() {
+    CompletableFuture<Void> drained = new CompletableFuture<>();
+    thread.execute(
+        () -> {
+          isDraining = true;
+          List.copyOf(open).forEach(Connection::drain);
+          awaitShortRequests(drained);
+        });
+    return drained;
+  }
+
+  private void awaitShortRequests(CompletableFuture<Void> drained) {
+    if (open.stream().anyMatch(Connection::hasShortRequest)) {
+      var _ =
+          thread.schedule(
+              () -> awaitShortRequests(drained), DRAIN_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      drained.complete(null);
     }
   }
 

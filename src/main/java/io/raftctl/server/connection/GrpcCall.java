@@ -195,6 +195,11 @@ final class GrpcCall implements ServerStream.Listener {
   }
 
   @Override
+  public boolean endsSoon() {
+    return !method.lasts();
+  }
+
+  @Override
   public int onData(ByteBuf data, boolean isLast) {
     int bytes = data.readableBytes();
     receivedSecond = waiting == null ? connection.second() : receivedSecond;

@@ -146,7 +146,12 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
   }
 
   @Override
-  public void sendGoAway() {
+  public void refuseNewRequests() {
     http2.sendGoAway();
+  }
+
+  @Override
+  public boolean hasShortRequest() {
+    return http2.streamListeners().stream().anyMatch(ServerStream.Listener::endsSoon);
   }
 }

@@ -88,6 +88,11 @@ final class Http2Request implements ServerStream.Listener, RouteExchange.Wire {
   }
 
   @Override
+  public boolean endsSoon() {
+    return exchange.endsSoon();
+  }
+
+  @Override
   public void endIfStalled() {
     exchange.endIfStalled();
   }

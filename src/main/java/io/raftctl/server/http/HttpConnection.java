@@ -40,7 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// One connection of HTTP/1.1. It runs one [RouteExchange] after the other. Only the thread that
 /// serves the connection uses the fields.
 @SuppressWarnings("FutureReturnValueIgnored") // A write or close that fails ends the connection.
-final class HttpConnection extends ChannelDuplexHandler implements RouteExchange.Wire {
+final class HttpConnection extends ChannelDuplexHandler
+    implements RouteExchange.Wire, Connection.Protocol {
   private static final int LINE_BYTES_MAX = 4096;
   private static final int CHUNK_BYTES_MAX = 8192;
 
@@ -106,12 +107,27 @@ final class HttpConnection extends ChannelDuplexHandler implements RouteExchange
   public void handlerAdded(ChannelHandlerContext ctx) {
     this.ctx = ctx;
     closeAfter(HEAD_MAX);
-    connection.speak(
-        () -> {
-          if (exchange != null) {
-            exchange.endIfStalled();
-          }
-        });
+    connection.speak(this);
+  }
+
+  @Override
+  public void endStalled() {
+    if (exchange != null) {
+      exchange.endIfStalled();
+    }
+  }
+
+  @Override
+  public void refuseNewRequests() {
+    keepAlive = false;
+    if (exchange == null) {
+      ctx.close();
+    }
+  }
+
+  @Override
+  public boolean hasShortRequest() {
+    return exchange != null && exchange.endsSoon();
   }
 
   @Override

@@ -100,6 +100,7 @@ final class RouteExchange {
   private @Nullable RouteRequest request;
   private boolean isComplete;
   private boolean hasPlace;
+  private boolean isLongAnswer;
 
   /// The second of the last data, or of the beginning or the end of a wait for memory.
   private int receivedSecond;
@@ -120,6 +121,11 @@ final class RouteExchange {
 
   Cancellation cancellation() {
     return cancellation;
+  }
+
+  /// Whether the request is in progress, and gets its whole response soon.
+  boolean endsSoon() {
+    return step != Step.ENDED && !isLongAnswer;
   }
 
   /// Checks the client and the budget before any of the body is kept.
@@ -207,6 +213,7 @@ final class RouteExchange {
   private void watch(Runnable onDisconnect) {
     if (step == Step.ANSWERING) {
       disconnected = onDisconnect;
+      isLongAnswer = true;
       wire.onLongAnswer();
     } else {
       onDisconnect.run();

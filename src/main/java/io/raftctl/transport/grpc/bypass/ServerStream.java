@@ -50,6 +50,9 @@ public final class ServerStream {
     /// The connection has ended. [#onClosed] follows only after the tasks that are already waiting.
     default void onDisconnected() {}
 
+    /// Whether the request is one that gets its whole reply soon, unlike a watch or a lock.
+    boolean endsSoon();
+
     /// Called once a second. It ends the stream if its client has stopped sending or reading.
     void endIfStalled();
   }

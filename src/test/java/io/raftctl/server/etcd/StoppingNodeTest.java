@@ -1,0 +1,116 @@
+package io.raftctl.server.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.raftctl.proto.etcd.KVGrpc;
+import io.raftctl.proto.etcd.PutRequest;
+import io.raftctl.proto.etcd.RangeRequest;
+import io.raftctl.testing.Await;
+import io.raftctl.testing.Slow;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node that is stopped while clients write through it.
+@Slow
+class StoppingNodeTest {
+  private static final int WRITERS = 16;
+
+  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+
+  @FunctionalInterface
+  private interface Writer {
+    /// @return whether the put was acknowledged
+    boolean put(String key) throws InterruptedException;
+  }
+
+  @Test
+  void everyWriteThatTakesEffectIsAcknowledged(@TempDir Path folder) throws Exception {
+    try (ThreeNodes nodes = new ThreeNodes(folder);
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      // One of the three is the leader when it stops.
+      for (int node = 0; node < 3; node++) {
+        List<Future<?>> writers = new ArrayList<>();
+        for (int number = 0; number < WRITERS; number++) {
+          Writer writer = number % 2 == 0 ? grpcWriter(nodes, node) : httpWriter(nodes, node, http);
+          String prefix = "k" + node + "-" + number + "-";
+          writers.add(threads.submit(() -> writeUntilFailure(writer, prefix)));
+          Await.until("the writer has begun", () -> acknowledged.contains(prefix + 1));
+        }
+
+        nodes.stop(node);
+        for (Future<?> writer : writers) {
+          writer.get();
+        }
+
+        assertThat(storedKeys(nodes, (node + 1) % 3)).isEqualTo(acknowledged);
+        nodes.restart(node);
+      }
+    }
+  }
+
+  private int writeUntilFailure(Writer writer, String prefix) throws InterruptedException {
+    int count = 0;
+    while (writer.put(prefix + count)) {
+      acknowledged.add(prefix + count++);
+    }
+    return count;
+  }
+
+  private static Writer grpcWriter(ThreeNodes nodes, int node) {
+    var keys = KVGrpc.newBlockingStub(nodes.channels().get(node));
+    return key -> {
+      try {
+        return keys.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
+            .hasHeader();
+      } catch (StatusRuntimeException stopped) {
+        return false;
+      }
+    };
+  }
+
+  private static Writer httpWriter(ThreeNodes nodes, int node, HttpClient http) {
+    return key -> {
+      URI address = URI.create("http://" + nodes.address(node) + "/kv/" + key);
+      HttpRequest put = HttpRequest.newBuilder(address).PUT(BodyPublishers.ofString("v")).build();
+      try {
+        return http.send(put, BodyHandlers.discarding()).statusCode() == 200;
+      } catch (IOException stopped) {
+        return false;
+      }
+    };
+  }
+
+  private static Set<String> storedKeys(ThreeNodes nodes, int node) {
+    RangeRequest all =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("k"))
+            .setRangeEnd(ByteString.copyFromUtf8("l"))
+            .setKeysOnly(true)
+            .build();
+    return KVGrpc.newBlockingStub(nodes.channels().get(node))
+        .withWaitForReady()
+        .range(all)
+        .getKvsList()
+        .stream()
+        .map(pair -> pair.getKey().toStringUtf8())
+        .collect(Collectors.toSet());
+  }
+}
