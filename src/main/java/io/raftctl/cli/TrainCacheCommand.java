@@ -24,6 +24,7 @@ import io.raftctl.lab.cluster.process.JavaNodeProgram;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
+import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.QuickTls;
 import io.raftctl.security.TlsFiles;
 import io.raftctl.security.TlsIdentity;
@@ -87,7 +88,7 @@ final class TrainCacheCommand extends Subcommand {
           List.of("status", "--wach"));
 
   private static final int CLIENTS = 64;
-  private static final int WATCHERS = 8;
+  private static final int WATCHERS = 40;
 
   /// With fewer requests of a protocol, the JVM would not recognize much of the code that nodes use
   /// most. More requests take longer and improve little.
@@ -139,6 +140,7 @@ final class TrainCacheCommand extends Subcommand {
         Endpoints both = Endpoints.parse(endpoint + "," + second.listen(), "training");
         putUnderLoad(both, false, 0, requests);
         putUnderLoad(both, true, 0, requests);
+        putUnderLoad(both.with(ClientCredentials.of(identity)), true, 0, Math.ceilDiv(requests, 2));
         putUnderLoad(both, true, WATCHERS, Math.ceilDiv(requests, 4));
       }
       try (NodeServer _ =

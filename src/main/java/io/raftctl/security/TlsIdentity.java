@@ -274,7 +274,8 @@ public final class TlsIdentity {
     return context;
   }
 
-  private SSLContext newContext() {
+  /// A context without the sessions of earlier ones.
+  public SSLContext newContext() {
     try {
       SSLContext made = SSLContext.getInstance(PROTOCOL);
       made.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);

@@ -7,12 +7,15 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftctl.security.TlsIdentity;
 import io.raftctl.security.TlsProtocols;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -54,19 +57,18 @@ public final class NettyTls {
             SelectorFailureBehavior.NO_ADVERTISE,
             SelectedListenerFailureBehavior.ACCEPT,
             hasHttp2 ? BOTH_PROTOCOLS : List.of("http/1.1"));
-    try {
-      return SslContextBuilder.forServer(identity.keys())
-          .sslProvider(SslProvider.JDK)
-          .trustManager(identity.trust())
-          .protocols(protocols.versions())
-          .ciphers(protocols.allSuites())
-          .applicationProtocolConfig(offered)
-          .clientAuth(asks ? ClientAuth.OPTIONAL : ClientAuth.NONE)
-          .sessionTimeout(TlsIdentity.SESSION_SECONDS)
-          .build();
-    } catch (SSLException e) {
-      throw new IllegalStateException(e);
-    }
+    // Netty's builder would first test a key store of its own, which delays the start of a node.
+    SSLContext context = identity.newContext();
+    context.getServerSessionContext().setSessionTimeout(TlsIdentity.SESSION_SECONDS);
+    return new JdkSslContext(
+        context,
+        /* isClient= */ false,
+        protocols.allSuites(),
+        IdentityCipherSuiteFilter.INSTANCE,
+        offered,
+        asks ? ClientAuth.OPTIONAL : ClientAuth.NONE,
+        protocols.versions().toArray(String[]::new),
+        /* startTls= */ false);
   }
 
   /// Makes the channel use TLS if there is an identity, and plain text otherwise.
