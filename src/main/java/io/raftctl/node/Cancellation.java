@@ -16,10 +16,15 @@ public final class Cancellation {
   /// For the requests of the node itself.
   public static final Cancellation NEVER = new Cancellation();
 
+  /// Limits the effect of [#expireIfTooClose] on clients with long deadlines.
+  private static final long MARGIN_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
   /// Null if the client has set no deadline.
   private final @Nullable LongSupplier clock;
 
   private final long deadlineNanos;
+  private volatile long connectingNanos;
+  private volatile boolean hasExpiredEarly;
   private volatile boolean isCancelled;
   private volatile boolean forbidsRetries;
   private volatile Runnable readConnection = () -> {};
@@ -69,7 +74,28 @@ public final class Cancellation {
   }
 
   public boolean isPastDeadline() {
-    return clock != null && clock.getAsLong() - deadlineNanos >= 0;
+    return hasExpiredEarly || (clock != null && clock.getAsLong() - deadlineNanos >= 0);
+  }
+
+  /// Notes that the request has waited for its connection. A proxy does not subtract that time from
+  /// the timeout that it forwards.
+  public void waitedForConnection(long nanos) {
+    connectingNanos = nanos;
+  }
+
+  /// Treats the deadline as passed if it may pass before a write that is forwarded now reaches the
+  /// leader. Such a write could overwrite the client's next one.
+  ///
+  /// An overloaded node sees only a part of a request's delay. The request has also waited in a
+  /// queue of the system or the proxy, and waits again on its way out. So the margin is twice the
+  /// delay that the node has seen.
+  ///
+  /// @param queuedNanos how long the write has waited to be sent
+  public void expireIfTooClose(long queuedNanos) {
+    long marginNanos = Math.min(2 * (connectingNanos + queuedNanos), MARGIN_NANOS_MAX);
+    if (clock != null && deadlineNanos - clock.getAsLong() < marginNanos) {
+      hasExpiredEarly = true;
+    }
   }
 
   /// The shorter of `limit` and the time until the deadline.

@@ -65,8 +65,9 @@ public final class LeaderForwarder {
   /// One attempt to pass a request on.
   ///
   /// @param caller the client, with the time that is left
+  /// @param isWrite whether the request changes something
   /// @param hasWaited whether the request has already lost time at this node
-  public record Forwarding(NodeId leader, Caller caller, boolean hasWaited) {}
+  public record Forwarding(NodeId leader, Caller caller, boolean isWrite, boolean hasWaited) {}
 
   /// Answers a request that may safely arrive twice. The reply is refused if the client has lost
   /// its permission meanwhile, because it shows the state after the wait.
@@ -139,7 +140,8 @@ public final class LeaderForwarder {
           local.run(left, reply, answer -> reply.completeExceptionally(problem(answer)));
           attempt = reply;
         } else {
-          attempt = remote.send(new Forwarding(leader, caller.withTimeout(left), hasWaited));
+          attempt =
+              remote.send(new Forwarding(leader, caller.withTimeout(left), writes, hasWaited));
           if (isRepeatable()) {
             cancelAtNextLeader(leader, attempt);
           }

@@ -42,7 +42,11 @@ public final class RawHttp2 implements AutoCloseable {
       byte type, int stream, boolean isLast, byte[] content, Http2Headers headers) {}
 
   public RawHttp2(int port) throws IOException {
-    socket = new Socket("127.0.0.1", port);
+    this(new Socket("127.0.0.1", port));
+  }
+
+  public RawHttp2(Socket connected) throws IOException {
+    socket = connected;
     socket.setSoTimeout(30_000);
     socket.setTcpNoDelay(true);
     socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII));

@@ -21,6 +21,12 @@ public final class Connection {
 
   private final Account account;
   private final int openedSecond;
+  private final long acceptedNanos = System.nanoTime();
+
+  /// The time from `acceptedNanos` to the first bytes of the protocol, which includes the TLS
+  /// handshake.
+  private long setupNanos;
+
   private boolean isBusy;
   private boolean isMember;
   private @Nullable Protocol protocol;
@@ -48,6 +54,13 @@ public final class Connection {
 
   public void speak(Protocol chosen) {
     protocol = chosen;
+    setupNanos = System.nanoTime() - acceptedNanos;
+  }
+
+  /// How long a request that arrives now may have waited for this connection. That is the time of
+  /// the setup if it has just ended, and otherwise 0.
+  long connectingNanos() {
+    return System.nanoTime() - acceptedNanos < 2 * setupNanos ? setupNanos : 0;
   }
 
   /// The account for a request. A member passes on the requests of many clients, so each of them

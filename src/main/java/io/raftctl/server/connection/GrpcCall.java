@@ -117,6 +117,9 @@ final class GrpcCall implements ServerStream.Listener {
     Duration timeout = GrpcTimeout.parse(stream.takeHeader(TIMEOUT));
     this.cancellation =
         timeout == null ? new Cancellation() : new Cancellation(System::nanoTime, timeout);
+    if (timeout != null && !isForwarded) {
+      cancellation.waitedForConnection(connection.connectingNanos());
+    }
     this.deadline =
         timeout == null
             ? null

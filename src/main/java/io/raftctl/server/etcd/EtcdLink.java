@@ -158,7 +158,11 @@ public final class EtcdLink implements LeaderLink {
         .thenComposeAsync(
             _ -> {
               client.refresh();
-              Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+              long queuedNanos = System.nanoTime() - startNanos;
+              if (to.isWrite() && channels.isConnected(leader)) {
+                client.expireIfTooClose(queuedNanos);
+              }
+              Duration left = timeout.minusNanos(queuedNanos);
               return sendNow(
                   to, method, request, client.atMost(left.isPositive() ? left : Duration.ZERO));
             },

@@ -40,7 +40,8 @@ final class PutBatches {
   /// A full batch of such puts has 1 MiB.
   private static final int PUT_BYTES_MAX = 4096;
 
-  private record Put(Forwarding to, PutRequest request, CompletableFuture<Result.Put> result) {}
+  private record Put(
+      Forwarding to, PutRequest request, long addedNanos, CompletableFuture<Result.Put> result) {}
 
   private final BiFunction<Forwarding, PutBatch, CompletableFuture<PutBatchReply>> relay;
   private final IoThread io;
@@ -74,7 +75,7 @@ final class PutBatches {
 
   /// Sends the put at most once. Any thread may call.
   CompletableFuture<Result.Put> add(Forwarding to, PutRequest request) {
-    Put put = new Put(to, request, new CompletableFuture<>());
+    Put put = new Put(to, request, System.nanoTime(), new CompletableFuture<>());
     io.execute(() -> add(put));
     return put.result;
   }
@@ -118,7 +119,7 @@ final class PutBatches {
     Cancellation ofAll = new Cancellation();
     cancelAfterAll(batch, batch.size() - 1, ofAll);
     Forwarding to =
-        new Forwarding(longest.leader(), longest.caller().withCancellation(ofAll), false);
+        new Forwarding(longest.leader(), longest.caller().withCancellation(ofAll), true, false);
     var _ =
         relay
             .apply(to, puts.build())
@@ -144,12 +145,15 @@ final class PutBatches {
     put.to.caller().cancellation().attach(wanted);
   }
 
-  /// Drops the puts whose clients have given up while they waited for the batch.
+  /// Drops the puts whose clients have given up while they waited for the batch, or are about to.
   private static List<Put> withoutCancelled(List<Put> puts) {
     puts.forEach(put -> put.to.caller().cancellation().refresh());
     List<Put> wanted = new ArrayList<>(puts.size());
+    long now = System.nanoTime();
     for (Put put : puts) {
-      if (put.to.caller().cancellation().isCancelled()) {
+      Cancellation client = put.to.caller().cancellation();
+      client.expireIfTooClose(now - put.addedNanos);
+      if (client.isCancelled()) {
         put.result.completeExceptionally(RequestException.dropped());
       } else {
         wanted.add(put);

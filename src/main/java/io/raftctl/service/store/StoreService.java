@@ -222,7 +222,8 @@ public final class StoreService {
         },
         to -> {
           Caller node = Caller.NODE.withTimeout(to.caller().timeout());
-          var asNode = new LeaderForwarder.Forwarding(to.leader(), node, to.hasWaited());
+          var asNode =
+              new LeaderForwarder.Forwarding(to.leader(), node, to.isWrite(), to.hasWaited());
           return link.execute(asNode, NEWEST_REVISION).thenApply(Result::revision);
         });
   }

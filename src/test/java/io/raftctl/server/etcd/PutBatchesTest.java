@@ -94,9 +94,11 @@ class PutBatchesTest {
             var _ =
                 batches.add(
                     new LeaderForwarder.Forwarding(
-                        leader, Caller.NODE.withCancellation(client), false),
+                        leader, Caller.NODE.withCancellation(client), true, false),
                     put(1));
-            var _ = batches.add(new LeaderForwarder.Forwarding(leader, Caller.NODE, false), put(2));
+            var _ =
+                batches.add(
+                    new LeaderForwarder.Forwarding(leader, Caller.NODE, true, false), put(2));
             io.execute(client::cancel);
           });
 
@@ -196,7 +198,7 @@ class PutBatchesTest {
               Caller caller = Caller.NODE.withCancellation(client);
               var _ =
                   batches.add(
-                      new LeaderForwarder.Forwarding(new NodeId("2"), caller, false), put(1));
+                      new LeaderForwarder.Forwarding(new NodeId("2"), caller, true, false), put(1));
             }
           });
       Cancellation batch = ofBatch.get();
