@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.raftctl.api.Deadline;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
 import io.raftctl.proto.etcd.KVGrpc;
 import io.raftctl.proto.etcd.MaintenanceGrpc;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.etcd.StatusRequest;
 import io.raftctl.proto.etcd.StatusResponse;
+import io.raftctl.testing.Await;
 import io.raftctl.testing.RawHttp2;
 import io.raftctl.testing.Slow;
 import java.net.Socket;
@@ -36,7 +38,8 @@ class SlowHandshakeTest {
       long revision = keys.put(PUT).getHeader().getRevision();
 
       Socket socket = new Socket("127.0.0.1", nodes.address(follower).port());
-      Thread.sleep(HANDSHAKE);
+      Deadline handshake = Deadline.after(HANDSHAKE);
+      Await.until("the connection is older than the timeout of its calls", handshake::isOver);
       try (RawHttp2 proxy = new RawHttp2(socket)) {
         // The put travels in a batch, and the deletion alone.
         proxy.call("etcdserverpb.KV/Put", PUT, "grpc-timeout", "400m");
