@@ -88,6 +88,8 @@ final class TrainCacheCommand extends Subcommand {
           List.of("status", "--wach"));
 
   private static final int CLIENTS = 64;
+
+  /// Enough to make their stream busy, so that its replies join several revisions.
   private static final int WATCHERS = 40;
 
   /// With fewer requests of a protocol, the JVM would not recognize much of the code that nodes use

@@ -255,7 +255,6 @@ public final class NodeServer implements AutoCloseable {
       Connections connections) {
     NodeCertificates certificates = new NodeCertificates(settings);
     certificates.follow(io, log::warn);
-
     NodeTls tls = settings.tls();
     String scheme = tls != null && tls.mode() == NodeTls.Mode.REQUIRE ? "https" : "http";
     NodeServices layer =

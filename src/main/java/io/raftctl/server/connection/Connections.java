@@ -204,7 +204,7 @@ public final class Connections {
   /// call.
   ///
   /// If a connection ends while a write is in progress, its client does not learn the outcome.
-  /// HAProxy even reports such a call as refused, and then gRPC's clients send it again.
+  /// HAProxy even reports such a call as refused, and then Go's gRPC client sends it again.
   ///
   /// @return completes once no short request is in progress
   public CompletableFuture<Void> drain() {

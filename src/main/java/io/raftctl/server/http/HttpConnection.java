@@ -80,7 +80,6 @@ final class HttpConnection extends ChannelDuplexHandler
   /// The time at which the node had begun to work on the request.
   private long dispatchedNanos;
 
-  private boolean isLongAnswer;
   private boolean isStreamed;
   private boolean hasInputEnded;
   private @Nullable Future<?> deadline;
@@ -216,7 +215,7 @@ final class HttpConnection extends ChannelDuplexHandler
   /// The client has left, or has closed only its sending side. It gets the response in any case.
   private void endInput() {
     hasInputEnded = true;
-    if (step != Step.ANSWERING || isLongAnswer || exchange == null || head == null) {
+    if (step != Step.ANSWERING || exchange == null || exchange.isLongAnswer() || head == null) {
       ctx.close();
     } else if (!head.method().equals(HttpMethod.GET)) {
       Cancellation cancellation = exchange.cancellation();
@@ -264,7 +263,7 @@ final class HttpConnection extends ChannelDuplexHandler
 
   @Override
   public void onLongAnswer() {
-    isLongAnswer = true;
+
     if (hasInputEnded) {
       ctx.close();
     }
@@ -324,7 +323,7 @@ final class HttpConnection extends ChannelDuplexHandler
     step = Step.READING;
     head = null;
     exchange = null;
-    isLongAnswer = false;
+
     connection.setBusy(false);
     closeAfter(IDLE_MAX);
     ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);

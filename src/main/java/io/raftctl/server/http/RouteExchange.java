@@ -123,6 +123,10 @@ final class RouteExchange {
     return cancellation;
   }
 
+  boolean isLongAnswer() {
+    return isLongAnswer;
+  }
+
   /// Whether the request is in progress, and gets its whole response soon.
   boolean endsSoon() {
     return step != Step.ENDED && !isLongAnswer;
