@@ -927,12 +927,26 @@
       </properties>
     </profile>
 
-    <!-- All tests. With -Dgroups=long, only those that other builds leave out. -->
+    <!-- Also the long tests. With -Dgroups=long, only those. -->
     <profile>
       <id>long</id>
       <properties>
-        <without.long/>
+        <without.long>soak</without.long>
         <skip.without-bypass>${skip.unit}</skip.without-bypass>
+      </properties>
+    </profile>
+
+    <!-- At full depth no test is left out. -->
+    <profile>
+      <id>soak</id>
+      <activation>
+        <property>
+          <name>raftctl.depth</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <without.long/>
       </properties>
     </profile>
 

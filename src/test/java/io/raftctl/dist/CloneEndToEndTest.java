@@ -2,12 +2,11 @@ package io.raftctl.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
-import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The first commands of the README, in a fresh clone of the last commit and with an empty home.
 /// Maven finds the libraries of this build, so that nothing is downloaded.
-@LongRun
+@Soak
 @Timeout(1500)
 @EndToEnd
 class CloneEndToEndTest {
   private static final Duration BUILD_MAX = Duration.ofMinutes(20);
-
-  private static final String TRAINING = Depth.IS_FULL ? "" : "RAFTCTL_AOT=quick ";
 
   @TempDir private Path temp;
   private Path home;
@@ -57,7 +54,7 @@ class CloneEndToEndTest {
     String session = "printf 'put greeting hello\\nget greeting\\n' | ";
     assertThat(succeed(clone, session + "./dist/raftctl local-cluster")).isEqualTo("OK\nhello\n");
 
-    assertThat(succeed(clone, TRAINING + "./dist/install")).contains(" is installed: " + home);
+    assertThat(succeed(clone, "./dist/install")).contains(" is installed: " + home);
     succeed(temp, "rm -rf raftctl");
     assertThat(succeed(temp, session + "home/.local/bin/raftctl local-cluster -n 1 --ephemeral"))
         .isEqualTo("OK\nhello\n");

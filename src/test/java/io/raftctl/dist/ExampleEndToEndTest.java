@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
-import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Installs what this build has made into an empty Maven repository, and runs the tests of the
 /// example project with it. Maven downloads all libraries, and runs the tests on its own Java.
-@LongRun
+@Soak
 @Timeout(600)
 @EndToEnd
 class ExampleEndToEndTest {

@@ -9,6 +9,7 @@ import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ReleasedJar;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ class EntrancesEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void releasedNodesAnswerAsTheTableSays() throws Exception {
     Path released = ReleasedJar.RELEASE_0_2.jar();
     check(released, released);
@@ -70,7 +71,7 @@ class EntrancesEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void releasedFollowersAnswerAsTheTableSays() throws Exception {
     check(CURRENT, ReleasedJar.RELEASE_0_2.jar());
   }
