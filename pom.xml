@@ -462,10 +462,12 @@
               </compileSourceRoots>
               <excludes>
                 <exclude>io/raftctl/Launch.java</exclude>
+                <exclude>io/raftctl/system/JavaSearch.java</exclude>
+                <exclude>io/raftctl/system/SecondJava.java</exclude>
               </excludes>
             </configuration>
           </execution>
-          <!-- The only class that an old Java can run. It comes after our own code, because it calls Main. -->
+          <!-- The only classes that an old Java can run. They come after our own code, because Launch calls Main. -->
           <execution>
             <id>launch</id>
             <phase>compile</phase>
@@ -476,6 +478,8 @@
               <release>8</release>
               <includes>
                 <include>io/raftctl/Launch.java</include>
+                <include>io/raftctl/system/JavaSearch.java</include>
+                <include>io/raftctl/system/SecondJava.java</include>
               </includes>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:all,-options</arg>

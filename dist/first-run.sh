@@ -1,6 +1,17 @@
-# Builds the jar at the first run in a clone. dist/raftctl reads this file, and provides `die` and the
-# variables here, jar and java_home.
-#
+# Builds the jar at the first run in a clone. dist/raftctl reads this file, and provides the functions
+# die, end_by, is_recent and search_java, and the variables here, jar and java_home.
+
+# raftctl runs on later Javas too, but only a JDK 25 builds it.
+is_jdk_25() { is_recent "$1" && [ "$java_major" = 25 ] && [ -x "$1/bin/javac" ]; }
+
+# Prints the folder of the JDK for the build. It runs in a subshell, because it changes java_home.
+find_jdk() (
+  for java_home in "${JAVA25_HOME:-}" "$java_home"; do
+    if is_jdk_25 "$java_home"; then printf '%s\n' "$java_home" && exit; fi
+  done
+  search_java is_jdk_25 && printf '%s\n' "$java_home"
+)
+
 # If several first runs start at once, one builds and the others wait. The lock contains the process id
 # of its owner. If the owner is dead, the run that can create a mark for that id takes over the lock.
 # That run can die before it writes its own id. After a power failure the id can be missing, or belong
@@ -8,7 +19,11 @@
 # an hour old.
 build_once() {
   lock=$here/build.lock log=$here/build.log
-  command -v mvn >/dev/null || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
+  jdk=$(find_jdk) ||
+    die "not built yet, and the build needs a JDK 25: install one, or set JAVA25_HOME to its folder"
+  maven=mvn
+  command -v mvn >/dev/null || maven=${here%/*}/mvnw # The wrapper downloads Maven.
+  command -v "$maven" >/dev/null || die "not built yet, and mvn is not in PATH: install Maven 3.8.7 or newer"
   waited=
   until mkdir -- "$lock" 2>/dev/null; do
     [ -d "$lock" ] || [ -w "$here" ] || die "not built yet, and the folder $here is not writable"
@@ -28,13 +43,15 @@ build_once() {
     sleep 1
     if [ -f "$jar" ] && [ ! -d "$lock" ]; then return; fi
   done
-  trap 'rm -rf -- "$lock"; exit 130' HUP INT TERM
+  trap 'rm -rf -- "$lock"; end_by HUP' HUP
+  trap 'rm -rf -- "$lock"; end_by INT' INT
+  trap 'rm -rf -- "$lock"; end_by TERM' TERM
   echo $$ >"$lock/owner"
   if [ ! -f "$jar" ]; then
     echo 'raftctl: building raftctl, once …' >&2
     # Maven finds the JDK in JAVA25_HOME. It must not read our standard input.
-    if ! JAVA25_HOME=$java_home mvn -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true package \
-      >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
+    if ! JAVA25_HOME=$jdk JAVA_HOME=$jdk "$maven" -B -q -f "${here%/*}/pom.xml" -Dmaven.test.skip=true \
+      package >"$log" 2>&1 </dev/null || [ ! -f "$jar" ]; then
       cat -- "$log" >&2
       rm -rf -- "$lock"
       die "the build failed; its output, above, is kept in $log"

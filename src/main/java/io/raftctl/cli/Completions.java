@@ -1,6 +1,7 @@
 package io.raftctl.cli;
 
 import io.raftctl.client.NodeSelector;
+import io.raftctl.lab.learn.Course;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Completions {
 
   /// The words that stand for nodes, besides their ids.
   private static final String NODE_WORDS = String.join(" ", NodeSelector.WORDS);
+
+  /// The words after `learn`, besides the names of files.
+  private static final String LESSON_WORDS = "ls show " + String.join(" ", Course.NAMES);
 
   /// The shell command that prints the keys that begin with the word `%s`, at most 100.
   ///
@@ -56,12 +60,26 @@ final class Completions {
         local COMP_CWORD=${#joined[@]}
       """;
 
+  /// Leaves the words after `--` to bash itself, for the commands `%s`, which run a program.
+  private static final String BASH_PROGRAM =
+      """
+        if [[ ${COMP_WORDS[1]} =~ ^(%s)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
+          COMPREPLY=()
+          [[ ${COMP_WORDS[COMP_CWORD - 1]} != -- ]] ||
+            COMPREPLY=($(compgen -c -- "${COMP_WORDS[COMP_CWORD]}"))
+          type compopt &>/dev/null && compopt -o default
+          return 0
+        fi
+      """;
+
   /// The values that a shell offers for an argument. Keys and nodes come from the cluster.
   private enum Values {
     FILES,
     DIRECTORIES,
     KEYS,
     NODES,
+    LESSONS,
+    PROGRAM,
     WORDS;
 
     static Values of(ArgSpec argument) {
@@ -70,6 +88,8 @@ final class Completions {
         case "DIR", "SOURCE" -> DIRECTORIES;
         case "K" -> KEYS;
         case "NODE" -> NODES;
+        case "LESSON" -> LESSONS;
+        case "CMD" -> PROGRAM;
         default -> WORDS;
       };
     }
@@ -87,7 +107,13 @@ final class Completions {
     };
   }
 
+  private static boolean runsProgram(CommandSpec command) {
+    return command.positionalParameters().stream().anyMatch(it -> Values.of(it) == Values.PROGRAM);
+  }
+
   private static String bash(CommandSpec root) {
+    List<String> running =
+        commands(root).stream().filter(Completions::runsProgram).map(CommandSpec::name).toList();
     for (CommandSpec command : commands(root)) {
       for (ArgSpec argument : List.copyOf(command.args())) {
         command.remove(argument);
@@ -96,7 +122,9 @@ final class Completions {
     }
     // picocli quotes the call of a function, but its output has several words.
     return AutoComplete.bash("raftctl", new CommandLine(root))
-            .replace(BASH_START, BASH_START + BASH_JOIN_WORDS)
+            .replace(
+                BASH_START,
+                BASH_START + BASH_JOIN_WORDS + BASH_PROGRAM.formatted(String.join("|", running)))
             .replaceAll("\"(\\$\\(_raftctl_[a-z]+\\))\"", "$1")
         + """
 
@@ -107,12 +135,17 @@ final class Completions {
         function _raftctl_nodes() {
           [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; printf '%%s\\n' %s; %s )
         }
+        function _raftctl_lessons() {
+          printf '%%s\\n' %s
+          [[ -z "$curr_word" ]] || compgen -f -- "$curr_word"
+        }
         function _raftctl_endpoints() {
           local option='%s'
           [[ ! ${COMP_LINE:-} =~ $option ]] || export RAFTCTL_ENDPOINTS=${BASH_REMATCH[2]}
         }
         """
-            .formatted(KEYS.formatted("\"$curr_word\""), NODE_WORDS, NODES, ENDPOINTS);
+            .formatted(
+                KEYS.formatted("\"$curr_word\""), NODE_WORDS, NODES, LESSON_WORDS, ENDPOINTS);
   }
 
   /// picocli completes file names only for arguments of the types `File` and `Path`, but our model
@@ -134,7 +167,8 @@ final class Completions {
       case FILES, DIRECTORIES -> copy.type(Path.class).build();
       case KEYS -> copy.completionCandidates(List.of("$(_raftctl_keys)")).build();
       case NODES -> copy.completionCandidates(List.of("$(_raftctl_nodes)")).build();
-      case WORDS -> argument;
+      case LESSONS -> copy.completionCandidates(List.of("$(_raftctl_lessons)")).build();
+      case PROGRAM, WORDS -> argument;
     };
   }
 
@@ -150,7 +184,11 @@ final class Completions {
     script.append("  local command=$words[2]\n  shift words\n  (( CURRENT-- ))\n");
     script.append("  case $command in\n");
     for (CommandSpec command : commands(root)) {
-      script.append("    ").append(command.name()).append(")\n      _arguments");
+      script.append("    ").append(command.name()).append(")\n");
+      if (runsProgram(command)) {
+        script.append("      (( ${words[(i)--]} < CURRENT )) && { _raftctl_program; return }\n");
+      }
+      script.append("      _arguments");
       zshArguments(command).forEach(it -> script.append(" \\\n        ").append(quoted(it)));
       script.append("\n      ;;\n");
     }
@@ -167,6 +205,16 @@ final class Completions {
               compadd -- %s ${(f)"$(_raftctl_endpoints; %s)"}
             }
 
+            _raftctl_lessons() {
+              compadd -- %s
+              [[ -z $PREFIX ]] || _files
+            }
+            _raftctl_program() {
+              local end=${words[(i)--]}
+              shift $end words
+              (( CURRENT -= end ))
+              _normal
+            }
             _raftctl_endpoints() {
               local option='%s'
               [[ ! "$words " =~ $option ]] || export RAFTCTL_ENDPOINTS=$match[2]
@@ -174,7 +222,8 @@ final class Completions {
 
             _raftctl "$@"
             """
-                .formatted(KEYS.formatted("\"$PREFIX\""), NODE_WORDS, NODES, ENDPOINTS))
+                .formatted(
+                    KEYS.formatted("\"$PREFIX\""), NODE_WORDS, NODES, LESSON_WORDS, ENDPOINTS))
         .toString();
   }
 
@@ -205,7 +254,8 @@ final class Completions {
           case DIRECTORIES -> "_files -/";
           case KEYS -> "_raftctl_keys";
           case NODES -> "_raftctl_nodes";
-          case WORDS -> words.isEmpty() ? " " : "(" + words + ")";
+          case LESSONS -> "_raftctl_lessons";
+          case PROGRAM, WORDS -> words.isEmpty() ? " " : "(" + words + ")";
         };
     return ":" + zshText(argument.paramLabel()) + ":" + choice;
   }
@@ -268,7 +318,8 @@ final class Completions {
   private static String fishChoice(ArgSpec argument) {
     String words = String.join(" ", candidates(argument));
     return switch (Values.of(argument)) {
-      case FILES -> " -F";
+      case FILES, PROGRAM -> " -F";
+      case LESSONS -> " -F -a " + quoted(LESSON_WORDS);
       case DIRECTORIES -> " -a '(__fish_complete_directories)'";
       case KEYS -> " -a '(__raftctl_keys)'";
       case NODES -> " -a '(__raftctl_nodes)'";

@@ -5,22 +5,25 @@ import io.raftctl.cli.command.OutputOptions;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.StandardOutput;
-import io.raftctl.process.RawText;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.raftctl.system.ParentWatch;
+import io.raftctl.system.ProcessArguments;
+import io.raftctl.system.ProcessExit;
+import io.raftctl.system.Terminals;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 
 /// The entry point on Java 25. It hands the command line to [Raftctl].
 public final class Main {
-  /// Java replaces bytes that are not text by this character.
-  private static final char REPLACEMENT = '\uFFFD';
+  /// The exit code after SIGKILL, by which the launcher ends a program without memory.
+  private static final int KILLED = 137;
 
   /// Added to our exit codes if the launcher waits for them, so that it can tell them from Java's
   /// own.
   private static final int LAUNCHER_CODE_OFFSET = 64;
+
+  /// Most commands are over before the launcher needs to be watched.
+  private static final long LAUNCHER_WATCH_DELAY_NANOS = 1_000_000_000;
 
   private Main() {}
 
@@ -37,8 +40,16 @@ public final class Main {
     System.setProperty("io.netty.machineId", "00:00:00:00:00:01");
     Long launcher = Long.getLong("raftctl.attended");
     if (launcher != null) {
-      Thread.ofPlatform().daemon().start(() -> endWith(launcher));
+      endWithParent(launcher, LAUNCHER_WATCH_DELAY_NANOS);
+    } else {
+      ProcessExit.followSignals();
     }
+    Long oldJava = Long.getLong("raftctl.parent");
+    if (oldJava != null) {
+      endWithParent(oldJava, 0);
+    }
+    Thread.setDefaultUncaughtExceptionHandler(Main::reportUncaught);
+    Terminals.useUtf8();
     StandardOutput out = new StandardOutput();
     Console console = Console.ofProcess(out);
     ExitCode code = run(console, List.of(args));
@@ -55,35 +66,38 @@ public final class Main {
     System.exit(code.code() + (launcher == null ? 0 : LAUNCHER_CODE_OFFSET));
   }
 
-  /// Ends this process once the launcher that waits for it was killed.
-  private static void endWith(long launcher) {
-    LockSupport.parkNanos(1_000_000_000); // Most commands are over by then.
-    ProcessHandle.of(launcher).ifPresent(process -> process.onExit().join());
-    Runtime.getRuntime().halt(LAUNCHER_CODE_OFFSET + ExitCode.FAILED.code());
+  /// Ends this process once the process that waits for it was killed.
+  private static void endWithParent(long parent, long delayNanos) {
+    Runnable watch =
+        () -> {
+          LockSupport.parkNanos(delayNanos);
+          ParentWatch.awaitEnd(parent);
+          Runtime.getRuntime().halt(KILLED);
+        };
+    Thread.ofPlatform().name("parent watch").daemon().start(watch);
   }
 
-  /// Reads the original bytes of the arguments if Java has replaced some of them.
-  private static ExitCode run(Console console, List<String> arguments) {
-    boolean replaced = arguments.stream().anyMatch(word -> word.indexOf(REPLACEMENT) >= 0);
-    List<String> exact = replaced ? originalsOf(arguments) : arguments;
-    for (int i = 0; i < exact.size(); i++) {
-      if (!exact.get(i).equals(arguments.get(i)) && RawText.isText(exact.get(i))) {
-        return OutputOptions.report(console, arguments)
-            .misused(
-                "the locale does not allow all characters of the arguments", "set LC_ALL=C.UTF-8");
+  /// A program that has run out of memory can be in any state, so it ends at once. With the
+  /// launcher, Java itself sees to that.
+  private static void reportUncaught(Thread thread, Throwable error) {
+    if (error instanceof OutOfMemoryError) {
+      try {
+        System.err.println("raftctl: out of memory: give it more, as with java -Xmx2g -jar");
+      } finally {
+        Runtime.getRuntime().halt(KILLED);
       }
     }
-    return new Raftctl(console).run(exact);
+    System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+    error.printStackTrace(System.err);
   }
 
-  /// The arguments in [RawText]; unchanged if the system does not show the original bytes.
-  private static List<String> originalsOf(List<String> arguments) {
-    try {
-      List<String> line = RawText.split(Files.readAllBytes(Path.of("/proc/self/cmdline")));
-      int first = line.size() - arguments.size();
-      return first < 0 ? arguments : line.subList(first, line.size());
-    } catch (IOException e) {
-      return arguments;
+  private static ExitCode run(Console console, List<String> given) {
+    List<String> arguments = ProcessArguments.original(given);
+    if (ProcessArguments.exceedLocale(given, arguments)) {
+      return OutputOptions.report(console, given)
+          .misused(
+              "the locale does not allow all characters of the arguments", "set LC_ALL=C.UTF-8");
     }
+    return new Raftctl(console).run(arguments);
   }
 }

@@ -3,11 +3,7 @@ package io.raftctl.client;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.security.SecureRandom;
+import io.raftctl.system.SystemRandom;
 import java.util.TreeSet;
 
 /// Gives each request of one client its id, and keeps the data that each request carries so that
@@ -26,7 +22,7 @@ public final class ClientSession {
   /// Creates a session with a unique id: 64 bits from the system's random source. Two clients with
   /// the same session would get each other's answers.
   public ClientSession() {
-    this(random());
+    this(SystemRandom.nextLong());
   }
 
   public ClientSession(long id) {
@@ -79,19 +75,5 @@ public final class ClientSession {
   /// A commit index from before the first request; 0 is always correct.
   public synchronized long since() {
     return Math.max(0, since);
-  }
-
-  /// Reads from the system directly if possible, because the setup of [SecureRandom] would delay
-  /// each command that is started from a shell.
-  private static long random() {
-    try (InputStream system = new FileInputStream("/dev/urandom")) {
-      byte[] bytes = system.readNBytes(Long.BYTES);
-      if (bytes.length == Long.BYTES) {
-        return ByteBuffer.wrap(bytes).getLong();
-      }
-    } catch (IOException e) {
-      // Not every system has this file.
-    }
-    return new SecureRandom().nextLong();
   }
 }

@@ -93,10 +93,26 @@ public final class ClusterClient {
     return submit(command.length, "commandBase64", Base64.getEncoder().encodeToString(command));
   }
 
+  /// The refusal of a command that is too large for every node. Nodes have different limits, and
+  /// name theirs if they get such a command.
+  public Problem tooLarge() {
+    byte[] oversized = new byte[CommandSize.BYTES_MAX + 1];
+    Outcome asked =
+        send(oversized.length, "commandBase64", Base64.getEncoder().encodeToString(oversized));
+    return asked instanceof Outcome.NotApplied refused
+            && refused.problem().code() == ErrorCode.TOO_LARGE
+        ? refused.problem()
+        : Problem.tooLarge(CommandSize.BYTES_MAX);
+  }
+
   private Outcome submit(int bytes, String field, String command) {
     if (bytes > CommandSize.BYTES_MAX) {
-      return new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX));
+      return new Outcome.NotApplied(RequestId.NONE, tooLarge());
     }
+    return send(bytes, field, command);
+  }
+
+  private Outcome send(int bytes, String field, String command) {
     Deadline deadline = deadline();
     for (int renewals = 0; ; renewals++) {
       ClientSession mine = Objects.requireNonNull(session.get());

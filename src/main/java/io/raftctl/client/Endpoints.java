@@ -158,10 +158,9 @@ public record Endpoints(
     return silent == 1 ? all.getFirst() + " did not answer in time" : "no node answered in time";
   }
 
-  /// The hint if no node runs at the default address. It names the local cluster that runs in
-  /// `raftctl-data`, if there is exactly one. No command uses that cluster by itself: if the node
-  /// at the default address is down, its clients must not write to another cluster.
-  private String nameOne() {
+  /// The one local cluster that runs in `raftctl-data`; null if there are none or several, or if a
+  /// source has named the endpoints.
+  public @Nullable Endpoints inThisFolder() {
     List<Endpoints> running = new ArrayList<>();
     if (directory != null) {
       try (Stream<Path> clusters = Files.list(directory.resolve("raftctl-data"))) {
@@ -175,12 +174,20 @@ public record Endpoints(
         // No local cluster was started here.
       }
     }
-    if (running.size() == 1) {
-      Path cluster = running.getFirst().localCluster();
+    return running.size() == 1 ? running.getFirst() : null;
+  }
+
+  /// The hint if no node runs at the default address. It names the local cluster of this folder.
+  /// Writes and scripts never use that cluster by themselves: if the node at the default address is
+  /// down, its clients must not go on with another cluster.
+  private String nameOne() {
+    Endpoints local = inThisFolder();
+    if (local != null) {
+      Path cluster = local.localCluster();
       return "to use the local cluster in this directory: "
           + (cluster != null && Files.exists(cluster.resolve("tls"))
               ? "cd " + cluster // Commands find its certificates there.
-              : "export " + VARIABLE + "=" + running.getFirst());
+              : "export " + VARIABLE + "=" + local);
     }
     return "start a node with 'raftctl node', or name one with -e HOST:PORT; 'raftctl local-cluster"
         + " ls' lists the addresses of local clusters";

@@ -2,15 +2,13 @@ package io.raftctl.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -25,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -229,8 +228,8 @@ public final class CertificateAuthority {
       Path newCertificate = temporary(certificateFile, "CERTIFICATE", certificate);
       try {
         // Processes use the new files as soon as the certificate matches the key.
-        Files.move(newKey, keyFile, StandardCopyOption.ATOMIC_MOVE);
-        Files.move(newCertificate, certificateFile, StandardCopyOption.ATOMIC_MOVE);
+        LocalFiles.rename(newKey, keyFile);
+        LocalFiles.rename(newCertificate, certificateFile);
       } finally {
         Files.deleteIfExists(newCertificate);
       }
@@ -244,15 +243,11 @@ public final class CertificateAuthority {
     String text =
         "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
             .formatted(type, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content));
-    Path written =
-        Files.createTempFile(
-            file.toAbsolutePath().getParent(),
-            file.getFileName().toString(),
-            ".tmp",
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Path written = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".tmp");
+    LocalFiles.createPrivate(written).close();
     try {
-      return Files.write(
-          written, text.getBytes(US_ASCII), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      LocalFiles.sync(Files.write(written, text.getBytes(US_ASCII)));
+      return written;
     } catch (IOException e) {
       Files.delete(written);
       throw new IOException("cannot write %s: %s".formatted(file, e.getMessage()), e);

@@ -1,5 +1,6 @@
 package io.raftctl.storage;
 
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -12,11 +13,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A real directory. [#open(Path)] locks the file `LOCK` in it, which keeps other processes out
-/// until [#close()]. [#list()] does not show this file.
+/// until [#close()]. [#list()] shows neither this file nor those that file managers leave.
 ///
 /// Only the owner can read the files, and a directory that this class creates.
 ///
@@ -37,10 +34,11 @@ public final class FileDisk implements Disk, AutoCloseable {
   /// The most bytes that a directory may need for another name.
   private static final int NAME_BYTES = 4096;
 
-  private static final Set<PosixFilePermission> OWNER =
-      PosixFilePermissions.fromString("rwx------");
-  private static final FileAttribute<?> PRIVATE_FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  /// The lock covers the file from here on. Windows lets nobody read locked bytes, and the bytes
+  /// before hold the process id. Earlier releases lock the whole file, which overlaps.
+  private static final long LOCK_START = 1024;
+
+  private static final long LOCK_BYTES = Long.MAX_VALUE - LOCK_START;
 
   /// Directories that this process has locked. The operating system's lock belongs to the process,
   /// and closing any file of a second attempt would release it.
@@ -63,7 +61,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   /// @throws StorageException if it is in use, or holds files of another program
   public static FileDisk open(Path directory) {
     try {
-      createSynced(directory.toAbsolutePath(), PosixFilePermissions.asFileAttribute(OWNER));
+      createSynced(directory.toAbsolutePath(), true);
       Path real = directory.toRealPath();
       // Checked before the lock is created, so that a directory of another program is not changed.
       if (!Files.exists(real.resolve(LOCK))) {
@@ -122,7 +120,7 @@ public final class FileDisk implements Disk, AutoCloseable {
       return false; // A copy that no node has opened yet.
     }
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-        FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true)) {
+        FileLock shared = channel.tryLock(LOCK_START, LOCK_BYTES, true)) {
       return shared == null;
     } catch (IOException e) {
       throw named(file, e);
@@ -154,7 +152,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     boolean locked = false;
     try {
       channel = FileChannel.open(file, StandardOpenOption.READ);
-      locked = channel.tryLock(0, Long.MAX_VALUE, true) != null;
+      locked = channel.tryLock(LOCK_START, LOCK_BYTES, true) != null;
       if (!locked) {
         throw stopFirst(holder(channel));
       }
@@ -194,7 +192,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   public void rename(String from, String to) throws IOException {
     requireWritable();
     try {
-      Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
+      LocalFiles.rename(path(from), path(to));
     } catch (IOException e) {
       throw named(path(from), e, NAME_BYTES);
     }
@@ -204,7 +202,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   public void remove(String name) throws IOException {
     requireWritable();
     try {
-      Files.delete(path(name));
+      LocalFiles.delete(path(name));
     } catch (IOException e) {
       throw named(path(name), e);
     }
@@ -243,12 +241,9 @@ public final class FileDisk implements Disk, AutoCloseable {
     try {
       return new OpenFile(
           path,
-          how == StandardOpenOption.READ
-              ? FileChannel.open(path, how)
-              : FileChannel.open(
-                  path,
-                  EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, how),
-                  PRIVATE_FILE));
+          how == StandardOpenOption.CREATE_NEW
+              ? LocalFiles.createPrivate(path)
+              : FileChannel.open(path, EnumSet.of(StandardOpenOption.READ, how)));
     } catch (IOException e) {
       throw how == StandardOpenOption.CREATE_NEW ? named(path, e, NAME_BYTES) : named(path, e);
     }
@@ -268,23 +263,26 @@ public final class FileDisk implements Disk, AutoCloseable {
     try (Stream<Path> paths = Files.list(directory)) {
       return paths
           .map(path -> path.getFileName().toString())
-          .filter(name -> !name.equals(LOCK) && !name.equals("lost+found"))
+          .filter(name -> !name.equals(LOCK) && !LocalFiles.isClutter(name))
           .sorted()
           .toList();
     }
   }
 
-  private static void createSynced(Path directory, FileAttribute<?>... attributes)
-      throws IOException {
+  private static void createSynced(Path directory, boolean isPrivate) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
     }
     Path parent = directory.getParent();
     if (parent != null) {
-      createSynced(parent);
+      createSynced(parent, false);
     }
     try {
-      Files.createDirectory(directory, attributes);
+      if (isPrivate) {
+        LocalFiles.createPrivateDirectory(directory);
+      } else {
+        Files.createDirectory(directory);
+      }
     } catch (FileAlreadyExistsException e) {
       // Since the check, another node may have created it as a parent of its own directory.
       if (!Files.isDirectory(directory)) {
@@ -297,8 +295,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+    try {
+      LocalFiles.syncDirectory(directory);
     } catch (IOException e) {
       throw named(directory, e);
     }
@@ -328,7 +326,7 @@ public final class FileDisk implements Disk, AutoCloseable {
             StandardOpenOption.WRITE,
             StandardOpenOption.CREATE);
     try {
-      FileLock held = channel.tryLock();
+      FileLock held = channel.tryLock(LOCK_START, LOCK_BYTES, false);
       if (held == null) {
         throw inUse(directory, holder(channel));
       }
@@ -352,15 +350,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   /// some, and segments are reused for new entries.
   private static void hideFiles(Path directory) throws IOException {
     for (String name : Stream.concat(list(directory).stream(), Stream.of(LOCK)).toList()) {
-      Path file = directory.resolve(name);
-      try {
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (permissions.retainAll(OWNER)) {
-          Files.setPosixFilePermissions(file, permissions);
-        }
-      } catch (FileSystemException e) {
-        // The file has another owner, or its file system has no permissions. The node can use it.
-      }
+      LocalFiles.makePrivate(directory.resolve(name));
     }
   }
 
@@ -392,7 +382,8 @@ public final class FileDisk implements Disk, AutoCloseable {
   /// harmless, because the operation has failed in any case.
   private static boolean isFull(Path path, IOException cause, long bytes) {
     String words = String.valueOf(cause.getMessage());
-    if (words.contains("No space left on device") || words.contains("Disk quota exceeded")) {
+    if (words.matches(
+        "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*")) {
       return true;
     }
     if (cause.getClass() != IOException.class && cause.getClass() != FileSystemException.class) {

@@ -17,17 +17,18 @@ final class Layers {
   static {
     // The store.
     DIRECT.put("proto", List.of());
-    DIRECT.put("security", List.of());
+    DIRECT.put("system", List.of());
+    DIRECT.put("security", List.of("system"));
     DIRECT.put("raft.role", List.of());
     DIRECT.put("api", List.of("security", "raft.role"));
-    DIRECT.put("process", List.of());
+
     DIRECT.put("raft", List.of("raft.role"));
-    DIRECT.put("storage", List.of("raft"));
+    DIRECT.put("storage", List.of("raft", "system"));
     DIRECT.put("transport", List.of("raft", "api"));
     DIRECT.put("transport.grpc", List.of("transport", "proto"));
     DIRECT.put("statemachine", List.of("api"));
 
-    DIRECT.put("statemachine.exec", List.of("statemachine", "process"));
+    DIRECT.put("statemachine.exec", List.of("statemachine"));
     DIRECT.put("store", List.of("statemachine"));
     DIRECT.put("node", List.of("storage", "transport", "store"));
     DIRECT.put("node.events", List.of("node"));
@@ -42,13 +43,13 @@ final class Layers {
     DIRECT.put("lab.page", List.of("node.events", "lab.linearizability"));
     DIRECT.put(
         "lab.simulation", List.of("node.events", "lab.linearizability", "service", "client.store"));
-    DIRECT.put("lab.cluster", List.of("client", "process"));
+    DIRECT.put("lab.cluster", List.of("client"));
     DIRECT.put("lab.benchmark", List.of("lab.cluster"));
     DIRECT.put("lab.script", List.of("lab.cluster", "store"));
     DIRECT.put("lab.repl", List.of("lab.script"));
     DIRECT.put("lab.scenario", List.of("lab.script", "lab.simulation"));
     DIRECT.put("lab.learn", List.of("lab.scenario"));
-    DIRECT.put("lab.trial", List.of("process", "api", "lab.linearizability"));
+    DIRECT.put("lab.trial", List.of("api", "lab.linearizability"));
     DIRECT.put("lab.torture", List.of("lab.cluster", "client.store", "lab.linearizability"));
 
     // Only the main class, which is outside of all layers, imports the command line.

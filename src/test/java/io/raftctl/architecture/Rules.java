@@ -319,6 +319,7 @@ final class Rules {
         List.of("Path", "FileSystemException", "NoSuchFileException")
             .contains(type.getSimpleName());
     return name.startsWith("java.net.")
+        || name.startsWith("io.raftctl.system.")
         || (name.startsWith("java.nio.file.") && !harmless)
         || name.startsWith("java.nio.channels.")
         || name.startsWith("java.io.File")

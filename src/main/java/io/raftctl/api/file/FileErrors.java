@@ -58,7 +58,8 @@ public final class FileErrors {
       case AccessDeniedException _ -> "correct its owner or mode, or name another one";
       case FileAlreadyExistsException _ -> "move it away, or name another one";
       case NotDirectoryException _ -> "name a directory";
-      case IOException _ when reason.matches(".*(No space left on device|quota exceeded).*") ->
+      case IOException _
+          when reason.matches(".*(No space left on device|quota exceeded|not enough space).*") ->
           "make room on this file system";
       case IOException _ when reason.contains("Read-only file system") ->
           "choose a place on another file system";

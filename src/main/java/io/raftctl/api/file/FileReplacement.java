@@ -1,15 +1,12 @@
 package io.raftctl.api.file;
 
+import io.raftctl.system.LocalFiles;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The new content of a file, which takes the place of the old content in one step.
@@ -30,13 +27,18 @@ public final class FileReplacement implements AutoCloseable {
 
   private final AtExit atExit;
 
-  private FileReplacement(Path file, FileAttribute<?>... attributes) throws IOException {
+  private FileReplacement(Path file, boolean isPrivate) throws IOException {
     target = behindLinks(file);
     String own = Long.toHexString(ThreadLocalRandom.current().nextLong());
     temporary = target.resolveSibling(target.getFileName() + "." + own + ".tmp");
-    Files.createFile(temporary, attributes); // Unlike the next line, it tells why it fails.
+    // Unlike the stream, these calls tell why they fail.
+    if (isPrivate) {
+      LocalFiles.createPrivate(temporary).close();
+    } else {
+      Files.createFile(temporary);
+    }
     content = new FileOutputStream(temporary.toFile());
-    atExit = new AtExit("end of " + temporary, () -> temporary.toFile().delete());
+    atExit = new AtExit("end of " + temporary, this::discard);
     if (!atExit.set()) {
       content.close();
       Files.delete(temporary);
@@ -46,12 +48,12 @@ public final class FileReplacement implements AutoCloseable {
 
   /// Begins the new content of a file. Only its owner can read the new file.
   public static FileReplacement of(Path file) throws IOException {
-    return new FileReplacement(file, PrivateFiles.FILE);
+    return new FileReplacement(file, true);
   }
 
   /// The same for a file without users' values, which gets the usual permissions.
   public static FileReplacement ofPublic(Path file) throws IOException {
-    return new FileReplacement(file);
+    return new FileReplacement(file, false);
   }
 
   /// The file to which a symbolic link leads, which may be missing; otherwise the file itself.
@@ -75,29 +77,27 @@ public final class FileReplacement implements AutoCloseable {
   public void finish() throws IOException {
     content.close();
     if (Files.exists(target)) {
-      PrivateFiles.limit(temporary, Files.getPosixFilePermissions(target));
+      LocalFiles.limitPermissions(temporary, target);
     }
-    Files.move(
-        temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    LocalFiles.rename(temporary, target);
   }
 
   /// The same, in such a way that a power failure afterwards cannot undo it.
   public void finishDurably() throws IOException {
-    content.getFD().sync();
+    LocalFiles.sync(temporary);
     finish();
-    syncFolder(); // Otherwise a power failure could undo the rename.
+    LocalFiles.syncDirectory(
+        target.resolveSibling(".")); // Otherwise a power failure could undo the rename.
   }
 
-  /// Only a channel can sync a folder. If an interrupt closes the channel, another one is opened.
-  private void syncFolder() throws IOException {
-    boolean interrupted = Thread.interrupted();
-    try (FileChannel folder = FileChannel.open(target.resolveSibling("."))) {
-      folder.force(true);
-    } catch (ClosedByInterruptException e) {
-      syncFolder();
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
+  private void discard() {
+    // The file is closed only if necessary, because its writer would then report an error. Windows
+    // deletes no open file.
+    if (!temporary.toFile().delete()) {
+      try {
+        close();
+      } catch (IOException e) {
+        // The process is ending, and the temporary file stays.
       }
     }
   }

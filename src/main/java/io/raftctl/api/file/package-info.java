@@ -1,4 +1,5 @@
-/// Private files, their atomic replacement, and their errors in words. It imports only `api`.
+/// Private files, their atomic replacement, and their errors in words. It imports only `api` and
+/// `system`.
 @NullMarked
 package io.raftctl.api.file;
 

@@ -4,9 +4,10 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.AtExit;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
-import io.raftctl.process.CommandMark;
-import io.raftctl.process.StartFailure;
-import io.raftctl.process.UserProgram;
+import io.raftctl.system.CommandMark;
+import io.raftctl.system.GroupSignal;
+import io.raftctl.system.StartFailure;
+import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +64,11 @@ public final class CommandRun {
       Path file = Files.createTempFile("raftctl-", ".input");
       try {
         Files.write(file, input);
-        var _ = run.start(words, variables, file, console);
+        Process started = run.start(words, variables, file, console);
+        // Windows cannot delete the file while the command has it open.
+        var _ = started.onExit().thenRun(file.toFile()::delete);
       } finally {
-        Files.delete(file); // The command has opened it.
+        var _ = file.toFile().delete(); // The command has opened it.
       }
     } catch (ClusterException e) {
       throw ClusterException.local(event + ": " + e.problem().message(), advice);
@@ -120,9 +123,9 @@ public final class CommandRun {
         : NOT_EXECUTABLE;
   }
 
-  /// The text that the environment of each process of the command contains.
-  public String mark() {
-    return mark.text();
+  /// Finds the processes of the command.
+  public CommandMark mark() {
+    return mark;
   }
 
   /// Waits for the started command, and returns its exit code. After a signal, it also waits for

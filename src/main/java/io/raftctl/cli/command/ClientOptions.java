@@ -9,6 +9,8 @@ import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.security.TlsIdentity;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,11 +19,15 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class ClientOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+  /// Windows takes two seconds to report that a port of this machine is closed.
+  private static final int CONNECT_MILLIS_MAX = 300;
+
   private final Duration standard;
   private final OptionSpec endpoints;
   private final OptionSpec timeout;
   private final TlsOptions tls;
   private final IdentityOptions token;
+  private boolean onlyReads;
 
   public ClientOptions(Syntax syntax) {
     this(syntax, TIMEOUT, "the command");
@@ -51,6 +57,13 @@ public final class ClientOptions {
     return new ClientOptions(syntax, TIMEOUT, "each request");
   }
 
+  /// Declares that the command only reads. At a terminal, it then uses the local cluster of this
+  /// folder if no endpoint is given and the default one does not answer.
+  public ClientOptions forReading() {
+    onlyReads = true;
+    return this;
+  }
+
   /// @throws IOException if the local cluster's file cannot be read
   public ClusterClient client(Console console) throws IOException {
     Endpoints cluster = endpoints(console);
@@ -65,9 +78,7 @@ public final class ClientOptions {
   /// the default address. They have the certificates and the token of these options.
   public Endpoints endpoints(Console console) throws IOException {
     TlsIdentity identity = tls.ofClient(console);
-    Endpoints found =
-        Options.read(
-            () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));
+    Endpoints found = find(console);
     Path local = found.localCluster();
     if (identity == null && local != null) {
       identity = new ClusterCertificates(local).client();
@@ -79,6 +90,31 @@ public final class ClientOptions {
       var _ = Options.read(() -> credentials.tokenFor(endpoint.host()));
     }
     return found.with(credentials);
+  }
+
+  private Endpoints find(Console console) throws IOException {
+    Endpoints found =
+        Options.read(
+            () -> Endpoints.find(Options.all(endpoints), console.env(), console.directory()));
+    Endpoints local = onlyReads ? found.inThisFolder() : null;
+    if (local == null || !console.isTerminal() || accepts(Endpoints.DEFAULT)) {
+      return found;
+    }
+    console
+        .err()
+        .println(
+            "raftctl: nothing answers at %s; using the local cluster in %s"
+                .formatted(Endpoints.DEFAULT, local.localCluster()));
+    return local;
+  }
+
+  private static boolean accepts(Address address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /// The time limit of the command. The default is longer for a cluster that was started with

@@ -1,6 +1,7 @@
 package io.raftctl.cli.command;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.TextInput;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The access token or the user of a client: `--token-file`, or `--user` and `--password-file`, or
@@ -65,20 +67,33 @@ public final class IdentityOptions {
           name.isEmpty() ? "--password-file needs --user" : "--user needs --password-file",
           "give both, or set RAFTCTL_USER and RAFTCTL_PASSWORD_FILE");
     } else if (!name.isEmpty()) {
-      UserLogin login = new UserLogin(cluster, name, password(console, ofPassword), timeout);
-      return new ClientCredentials(cluster.credentials().identity(), login::token, login::renew);
+      Supplier<String> password = password(console, ofPassword);
+      UserLogin login = new UserLogin(cluster, name, password, timeout);
+      Supplier<@Nullable String> token =
+          password.get().isEmpty() ? () -> withoutPassword(login, ofPassword) : login::token;
+      return new ClientCredentials(cluster.credentials().identity(), token, login::renew);
     }
     return cluster.credentials();
+  }
+
+  /// An empty password is enough while Auth is off. Otherwise the error names the real mistake.
+  private static @Nullable String withoutPassword(UserLogin login, String file) {
+    try {
+      return login.token();
+    } catch (ClusterException e) {
+      if (!e.is(ErrorCode.DENIED)) {
+        throw e;
+      }
+      throw ClusterException.usage(
+          "the first line of %s is empty".formatted(file.equals("-") ? "standard input" : file),
+          "put the password into that line");
+    }
   }
 
   /// A regular file is read for each login, so that a long command follows a new password.
   private static Supplier<String> password(Console console, String name) {
     String first = firstLine(read(console, name, "password"));
-    if (first.isEmpty()) {
-      throw ClusterException.usage(
-          "the first line of %s is empty".formatted(name.equals("-") ? "standard input" : name),
-          "put the password into that line");
-    }
+
     if (name.equals("-") || !Files.isRegularFile(console.directory().resolve(name))) {
       return () -> first;
     }
@@ -124,10 +139,10 @@ public final class IdentityOptions {
   /// Reads one line, and leaves the rest to the command.
   private static String line(InputStream in) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
-    for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
-      if (line.size() < BYTES_MAX) {
-        line.write(next);
-      }
+    for (int next = in.read();
+        next >= 0 && next != '\n' && line.size() < BYTES_MAX;
+        next = in.read()) {
+      line.write(next);
     }
     return line.toString(StandardCharsets.UTF_8);
   }

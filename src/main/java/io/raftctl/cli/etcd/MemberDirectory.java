@@ -11,12 +11,11 @@ import io.raftctl.storage.DataDirectory;
 import io.raftctl.storage.FileDisk;
 import io.raftctl.storage.RestoreOptions;
 import io.raftctl.storage.offline.Survivor;
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -172,10 +171,8 @@ record MemberDirectory(RestoredDirectory ofEtcd) {
   }
 
   private static void rename(Path from, Path to) throws IOException {
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel parent = FileChannel.open(to.toAbsolutePath().getParent())) {
-      parent.force(true);
-    }
+    LocalFiles.rename(from, to);
+    LocalFiles.syncDirectory(to.toAbsolutePath().resolveSibling("."));
   }
 
   /// Refuses the parent of a data directory, in which the node would start without data.

@@ -23,7 +23,8 @@ final class Recording {
   /// @throws ClusterException if the file is not such a page
   static List<Event> read(Path directory, String name) {
     try {
-      List<Event> events = RecordedPage.events(TextInput.read(directory.resolve(name)));
+      List<Event> events =
+          RecordedPage.events(TextInput.readRecording(directory.resolve(name), name));
       if (events.isEmpty()) {
         throw ClusterException.usage(name + " is a recording without events", HINT);
       }

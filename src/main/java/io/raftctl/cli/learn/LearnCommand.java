@@ -43,7 +43,7 @@ public final class LearnCommand extends Subcommand {
       syntax.name(
           "0", "0..1", "LESSON", "A name or a file, or ls or show (default: the next lesson).");
   private final PositionalParamSpec second =
-      syntax.name("1", "0..1", "NAME", "With show: the lesson whose file is printed.");
+      syntax.name("1", "0..1", "LESSON", "With show: the lesson whose file is printed.");
 
   @Override
   protected String help() {
@@ -171,8 +171,12 @@ public final class LearnCommand extends Subcommand {
       }
     } catch (LessonDialogue.Left left) {
       console.out().println();
-      return isTerminal
-          ? ExitCode.DONE
+      if (console.isTyped()) {
+        return ExitCode.DONE;
+      }
+      // The result in JSON says that the task is open.
+      return left.hasQuit() && report.json()
+          ? ExitCode.NEGATIVE
           : report.negative(
               "unfinished",
               String.valueOf(left.getMessage()),

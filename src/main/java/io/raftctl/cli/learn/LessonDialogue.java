@@ -30,8 +30,15 @@ final class LessonDialogue {
 
   /// The student has left, or the input has ended.
   static final class Left extends Exception {
-    Left(String reason) {
-      super(reason);
+    private final boolean hasQuit;
+
+    Left(boolean hasQuit) {
+      super(hasQuit ? "you have left the lesson" : "the input ended before the lesson");
+      this.hasQuit = hasQuit;
+    }
+
+    boolean hasQuit() {
+      return hasQuit;
     }
   }
 
@@ -207,8 +214,7 @@ final class LessonDialogue {
     out.flush();
     String line = input.next(prompt);
     if (line == null || LEAVING.contains(line.strip())) {
-      throw new Left(
-          line == null ? "the input ended before the lesson" : "you have left the lesson");
+      throw new Left(line != null);
     }
     return line.strip();
   }

@@ -2,7 +2,6 @@ package io.raftctl.cli.local;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
-import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.cluster.ClusterPlan;
@@ -51,7 +50,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   /// @param script a file, or `-` for standard input. If it is null, a prompt opens on a terminal;
   ///   without a terminal, standard input is read
   Input open(@Nullable String script) {
-    if (script == null && Console.hasTerminal()) {
+    if (script == null && report.console().isTyped()) {
       return new Input(null, "");
     }
     if (script == null || script.equals("-")) {

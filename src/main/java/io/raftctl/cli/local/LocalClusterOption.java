@@ -16,7 +16,7 @@ import java.util.List;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// Finds the local cluster on which a fault acts: the named one, or the one that other commands
-/// would ask, or else the only detached one.
+/// would ask, or else the only detached one, or else the one of this folder.
 final class LocalClusterOption {
   /// `with-cluster` sets it to its directory, because its command may use another registry.
   static final String DIRECTORY_VARIABLE = "RAFTCTL_CLUSTER_DIR";
@@ -30,7 +30,8 @@ final class LocalClusterOption {
             "--name",
             "CLUSTER",
             "Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that"
-                + " of cluster.json, here or in a parent directory, else the only detached one).");
+                + " of cluster.json, here or in a parent directory, else the only detached one,"
+                + " else the one that runs in raftctl-data).");
   }
 
   ClusterDescription find(Console console) throws IOException {
@@ -52,8 +53,15 @@ final class LocalClusterOption {
       return one(new ClusterDirectory(directory).read().stream().toList(), none);
     }
     if (endpoints.directory() != null) { // Nothing has named a node.
-      return one(
-          registry.list().stream().filter(it -> it.state() == State.DETACHED).toList(), none);
+      List<ClusterDescription> all = registry.list();
+      List<ClusterDescription> detached =
+          all.stream().filter(it -> it.state() == State.DETACHED).toList();
+      Path folder = console.directory().resolve("raftctl-data").toAbsolutePath().normalize();
+      List<ClusterDescription> here =
+          all.stream()
+              .filter(it -> it.state() == State.SUPERVISED && it.directory().startsWith(folder))
+              .toList();
+      return one(detached.isEmpty() ? here : detached, none);
     }
     String own = console.env().getOrDefault(DIRECTORY_VARIABLE, "");
     List<ClusterDescription> found =

@@ -98,13 +98,15 @@ public final class WithClusterCommand extends Subcommand {
         file == null
             ? null
             : new FaultScript(session, file, plan.nodes().orElse(ClusterPlan.NODES_DEFAULT));
+    PassedSignals signals = new PassedSignals();
     int code;
     try (LocalCluster cluster = start(plan, ClusterRegistry.ofUser(report.console().env()))) {
       session.keeper(cluster).start();
       ClusterSession.awaitLeader(cluster);
-      code = run(words, cluster, script, report);
+      code = run(words, cluster, script, signals, report);
     }
     if (code != 0) {
+      signals.followEnd(code);
       exit.accept(code);
     }
     return ExitCode.DONE;
@@ -139,10 +141,13 @@ public final class WithClusterCommand extends Subcommand {
   }
 
   private int run(
-      List<String> words, LocalCluster cluster, @Nullable FaultScript script, Report report)
+      List<String> words,
+      LocalCluster cluster,
+      @Nullable FaultScript script,
+      PassedSignals signals,
+      Report report)
       throws InterruptedException {
     CommandRun run = new CommandRun();
-    PassedSignals signals = new PassedSignals();
     signals.passUserSignals();
     signals.passEndingSignals(run::end);
     try {

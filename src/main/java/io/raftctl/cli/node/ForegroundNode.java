@@ -18,6 +18,7 @@ import io.raftctl.server.NodeSettings;
 import io.raftctl.server.routes.Pages;
 import io.raftctl.service.Limits;
 import io.raftctl.statemachine.exec.ExecSettings;
+import io.raftctl.system.ProcessExit;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -99,6 +100,7 @@ public record ForegroundNode(NodeSettings settings, Report report, NodeServer se
             Runtime.getRuntime().halt(ExitCode.DONE.code());
           }
         };
+    ProcessExit.keepExitCode();
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
   }
 }

@@ -9,7 +9,6 @@ import io.raftctl.api.status.NodeReport;
 import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
-import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
@@ -47,7 +46,7 @@ public final class StatusCommand extends Subcommand {
   private final OptionSpec watch = syntax.flag("--watch", "Refresh until Ctrl-C.");
   private final OptionSpec interval =
       syntax.duration("--interval", "Time between two refreshes (default: 1s).");
-  private final ClientOptions client = new ClientOptions(syntax);
+  private final ClientOptions client = new ClientOptions(syntax).forReading();
 
   @Override
   protected String help() {
@@ -78,7 +77,7 @@ public final class StatusCommand extends Subcommand {
   /// Ends with the process, or when the output is closed.
   private void watch(AdminClient cluster, Report report) {
     Duration pause = Options.valueOr(interval, Duration.ofSeconds(1));
-    String repaint = !report.json() && Console.hasTerminal() ? REPAINT : "";
+    String repaint = !report.json() && report.console().isTerminal() ? REPAINT : "";
     while (!report.console().isClosed()) {
       try {
         ClusterStatus status = cluster.status();

@@ -35,7 +35,8 @@ public final class WaitCommand extends Subcommand {
 
   private final PositionalParamSpec condition =
       syntax.parameter("0", "1", "CONDITION", "leader, converged or index:N.");
-  private final ClientOptions client = new ClientOptions(syntax, TIMEOUT, "the command");
+  private final ClientOptions client =
+      new ClientOptions(syntax, TIMEOUT, "the command").forReading();
 
   @Override
   protected String help() {

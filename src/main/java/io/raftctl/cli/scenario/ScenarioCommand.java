@@ -131,7 +131,7 @@ public final class ScenarioCommand extends Subcommand {
   private static String find(String name, Console console) throws IOException {
     if (name.equals("-")) {
       try {
-        return TextInput.read(console.in());
+        return TextInput.read(console.in(), source(name));
       } catch (CharacterCodingException e) {
         throw ClusterException.usage(source(name) + " is not valid UTF-8", TextInput.ADVICE);
       }

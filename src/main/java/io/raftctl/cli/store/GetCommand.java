@@ -37,7 +37,7 @@ public final class GetCommand extends Subcommand {
   private final OptionSpec limit =
       StoreOptions.number(syntax, "--limit", "Print at most N keys (0: all).");
   private final ConsistencyOption consistency = new ConsistencyOption(syntax);
-  private final ClientOptions client = new ClientOptions(syntax);
+  private final ClientOptions client = new ClientOptions(syntax).forReading();
 
   @Override
   protected String help() {

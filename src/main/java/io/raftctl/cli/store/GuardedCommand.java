@@ -5,12 +5,15 @@ import io.raftctl.api.file.AtExit;
 import io.raftctl.cli.child.CommandRun;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.store.Candidate;
-import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.lab.repl.PassedSignals;
+import io.raftctl.system.Signal;
+import io.raftctl.system.Watchdog;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a command for a client that holds a lock or has won an election, and does what `--on-lost`
 /// says as soon as the client's key is lost.
@@ -56,7 +59,7 @@ final class GuardedCommand implements AutoCloseable {
     PassedSignals signals = new PassedSignals();
     signals.passUserSignals();
     signals.replaceStops(this::suspend);
-    try (Watchdog watchdog = new Watchdog(onLost, command.mark())) {
+    try (Watchdog watchdog = watchdog()) {
       Process process;
       try {
         process = command.start(words, variables, report.console());
@@ -64,7 +67,9 @@ final class GuardedCommand implements AutoCloseable {
         report.fail(e.problem());
         return new End(CommandRun.exitCode(e), false);
       }
-      watchdog.guard(process);
+      if (watchdog != null) {
+        watchdog.guard(process.pid());
+      }
       signals.passTo(process);
       Runnable react = () -> reactToLoss(process, warning, report);
       Thread guard = Thread.ofPlatform().daemon().name("guard").start(() -> afterLoss(react));
@@ -77,6 +82,22 @@ final class GuardedCommand implements AutoCloseable {
       } finally {
         guard.interrupt();
       }
+    }
+  }
+
+  /// Does what `--on-lost` says if this process dies, because nobody renews the lease then. Null
+  /// for `ignore`.
+  private @Nullable Watchdog watchdog() {
+    Signal signal = onLost.signal();
+    try {
+      if (onLost.kills()) {
+        return Watchdog.killingAll(command.mark());
+      }
+      return signal == null ? null : Watchdog.sending(signal);
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "the command was not run, because its watchdog does not start: " + e.getMessage(),
+          Watchdog.START_HINT);
     }
   }
 

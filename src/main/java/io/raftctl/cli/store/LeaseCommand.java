@@ -75,7 +75,8 @@ public final class LeaseCommand extends Subcommand {
     for (String word : given) {
       ids.add(Options.read(() -> StoreOptions.parseLease(word)));
     }
-    StoreClient store = new StoreClient(client.client(report.console()));
+    ClientOptions options = wanted.equals("ls") ? client.forReading() : client;
+    StoreClient store = new StoreClient(options.client(report.console()));
     Leases leases = new Leases(store);
     return switch (wanted) {
       case "keepalive" -> renew(ids.getFirst(), leases, report);

@@ -2,7 +2,7 @@ package io.raftctl.cli.store;
 
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.lab.cluster.process.Signal;
+import io.raftctl.system.Signal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
@@ -35,6 +35,9 @@ record OnLost(boolean kills, @Nullable Signal signal) {
   private static OnLost parse(String text) {
     if (text.equals(KILL) || text.equals(IGNORE)) {
       return new OnLost(text.equals(KILL), null);
+    }
+    if (text.startsWith(SIGNAL) && !Signal.canBeHandled()) {
+      throw new IllegalArgumentException("Windows has no signals; use kill or ignore");
     }
     if (text.startsWith(SIGNAL) && SIGNALS.contains(text.substring(SIGNAL.length()))) {
       return new OnLost(false, Signal.valueOf(text.substring(SIGNAL.length())));

@@ -72,7 +72,7 @@ public final class TxnCommand extends Subcommand {
 
   private static String input(Report report) throws IOException {
     try {
-      return TextInput.read(report.console().in());
+      return TextInput.read(report.console().in(), "standard input");
     } catch (CharacterCodingException e) {
       throw ClusterException.usage("standard input is not UTF-8 text", TextInput.ADVICE);
     }

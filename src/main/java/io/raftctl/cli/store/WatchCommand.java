@@ -39,7 +39,7 @@ public final class WatchCommand extends Subcommand {
           "REVISION",
           "Begin with this revision (default: the next change).",
           StoreOptions::parseNumber);
-  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax);
+  private final ClientOptions client = ClientOptions.ofEndlessCommand(syntax).forReading();
 
   @Override
   protected String help() {

@@ -1,5 +1,7 @@
 package io.raftctl.cli.submit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.CommandSize;
 import io.raftctl.cli.command.Options;
@@ -56,7 +58,7 @@ public final class InputValue {
       throw ClusterException.usage("standard input is empty", "write '' for an empty value");
     }
     if (bytes.length == BYTES_MAX) {
-      throw ClusterException.usage("standard input is too large for a value", "split it");
+      return new String(bytes, UTF_8); // Too large for every node, whose refusal names its limit.
     }
     String text = Bytes.wrap(bytes).exactText();
     if (text == null) {

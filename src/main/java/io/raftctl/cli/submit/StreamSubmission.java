@@ -1,9 +1,11 @@
 package io.raftctl.cli.submit;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
 import io.raftctl.api.Problem;
+import io.raftctl.api.RequestId;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.client.Outcome;
 import io.raftctl.client.Outcome.Done;
@@ -17,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `submit -`: submits one command per line of standard input, many at once and in order.
@@ -57,6 +60,7 @@ final class StreamSubmission {
       long number, int bytes, CompletableFuture<Outcome> outcome, @Nullable IOException failure) {}
 
   private final StreamClient client;
+  private final Supplier<Problem> tooLarge;
   private final Report report;
   private final BlockingQueue<Line> lines = new LinkedBlockingQueue<>();
   private final Semaphore room = new Semaphore(UNDER_WAY_BYTES_MAX);
@@ -82,7 +86,9 @@ final class StreamSubmission {
   /// Whether a printed reply may lack the exact bytes of a value.
   private boolean altered;
 
-  StreamSubmission(StreamClient client, Report report) {
+  /// @param tooLarge gives the refusal of a line that no node takes
+  StreamSubmission(StreamClient client, Supplier<Problem> tooLarge, Report report) {
+    this.tooLarge = tooLarge;
     this.client = client;
     this.report = report;
   }
@@ -124,10 +130,23 @@ final class StreamSubmission {
     if (command.length == 0) {
       return !stopped;
     }
+    if (command.length > CommandSize.BYTES_MAX) {
+      return refuse(number, tooLarge.get());
+    }
     int bytes = Math.clamp(command.length, COMMAND_BYTES_MIN, UNDER_WAY_BYTES_MAX);
     awaitMemory();
     room.acquire(bytes);
     return submit(command, new Line(number, bytes, new CompletableFuture<>(), null));
+  }
+
+  private synchronized boolean refuse(long number, Problem problem) {
+    if (!stopped) {
+      Outcome refused = new Outcome.NotApplied(RequestId.NONE, problem);
+      addUnprinted(memory(refused));
+      lines.add(new Line(number, 0, CompletableFuture.completedFuture(refused), null));
+      stopped = true;
+    }
+    return false;
   }
 
   private synchronized void awaitMemory() throws InterruptedException {

@@ -5,6 +5,7 @@ import io.raftctl.cli.command.ClientOptions;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Report;
+import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
 import io.raftctl.client.stream.StreamClient;
 import io.raftctl.store.CommandText;
@@ -51,7 +52,8 @@ public final class SubmitCommand extends Subcommand {
       Endpoints cluster = client.endpoints(report.console());
       try (StreamClient stream =
           StreamClient.stoppingAtFirstFailure(cluster, client.timeout(cluster))) {
-        return new StreamSubmission(stream, report).run();
+        ClusterClient single = new ClusterClient(cluster, client.timeout(cluster));
+        return new StreamSubmission(stream, single::tooLarge, report).run();
       }
     }
     String text = arguments.size() == 1 ? arguments.getFirst() : CommandText.join(arguments);

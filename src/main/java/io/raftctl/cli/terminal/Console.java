@@ -3,6 +3,7 @@ package io.raftctl.cli.terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.security.TlsIdentity;
+import io.raftctl.system.Terminals;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -79,9 +80,7 @@ public record Console(
 
   /// Whether `err` is a terminal on which a line can be overwritten.
   public boolean isWatched() {
-    return err instanceof StandardError process
-        && process.isTerminal()
-        && !"dumb".equals(env.get("TERM"));
+    return err instanceof StandardError && Terminals.isError() && !"dumb".equals(env.get("TERM"));
   }
 
   /// Replaces the last line of `err`, if that is a terminal. An empty text erases the line.
@@ -92,19 +91,19 @@ public record Console(
   }
 
   /// Whether `in` and `out` are the terminal of this process.
+  @SuppressWarnings("SystemConsoleNull") // In Java 25 it is null without a terminal.
   public boolean isTerminal() {
-    return in instanceof StandardInput && hasTerminal();
+    java.io.Console terminal = in instanceof StandardInput ? System.console() : null;
+    return terminal != null && terminal.isTerminal();
+  }
+
+  /// Whether `in` is the terminal of this process, wherever `out` goes.
+  public boolean isTyped() {
+    return in instanceof StandardInput && Terminals.isInput();
   }
 
   /// Whether data can no longer be written, for example because `head` has closed the pipe.
   public boolean isClosed() {
     return out.checkError();
-  }
-
-  /// Whether standard input and output of this process are a terminal.
-  @SuppressWarnings("SystemConsoleNull") // In Java 25 it is null without a terminal.
-  public static boolean hasTerminal() {
-    java.io.Console terminal = System.console();
-    return terminal != null && terminal.isTerminal();
   }
 }

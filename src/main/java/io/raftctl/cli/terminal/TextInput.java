@@ -35,6 +35,13 @@ public final class TextInput extends InputStream {
   /// The advice for bytes that were meant for the store as they are.
   public static final String STORE_ADVICE = "store other bytes with 'raftctl put K --file FILE'";
 
+  /// The limit of scripts, scenarios, lessons and transactions. A transaction with the largest
+  /// value in Base64 fits.
+  private static final int TEXT_BYTES_MAX = 16 << 20;
+
+  /// Decoding needs the bytes, twice as much for the characters, and the string.
+  private static final int RECORDING_COPIES = 4;
+
   private final InputStream in;
   private @Nullable InputStream text;
 
@@ -44,31 +51,53 @@ public final class TextInput extends InputStream {
 
   /// The lines without their ends.
   ///
-  /// Reading ends with a `CharacterCodingException` if the text is not UTF-8.
+  /// Reading ends with a `CharacterCodingException` if the text is not UTF-8, and with a
+  /// [ClusterException] at a line of more than 32 MiB.
   public static BufferedReader lines(InputStream in) {
     // Only a decoder reports bytes that are not UTF-8. A charset would replace them silently.
-    return new BufferedReader(new InputStreamReader(new TextInput(in), UTF_8.newDecoder()));
+    return new BufferedReader(
+        new InputStreamReader(new TextInput(new LimitedLines(in)), UTF_8.newDecoder()));
   }
 
-  /// The whole text.
+  /// The whole text of a script or the like.
   ///
-  /// @throws java.nio.charset.CharacterCodingException if it is not UTF-8
-  public static String read(InputStream in) throws IOException {
+  /// @param name of the input, for messages
+  /// @throws CharacterCodingException if it is not UTF-8
+  /// @throws ClusterException if it has more than 16 MiB
+  public static String read(InputStream in, String name) throws IOException {
+    byte[] bytes = in.readNBytes(TEXT_BYTES_MAX + 1);
+    if (bytes.length > TEXT_BYTES_MAX) {
+      throw ClusterException.usage(
+          name + " is larger than 16 MiB", "check that it is the intended input");
+    }
+    return decode(new ByteArrayInputStream(bytes));
+  }
+
+  /// The whole text of a recorded run, which only the memory limits.
+  ///
+  /// @throws CharacterCodingException if it is not UTF-8
+  /// @throws ClusterException if it cannot fit into the heap
+  public static String readRecording(Path file, String name) throws IOException {
+    long bytesMax = Runtime.getRuntime().maxMemory() / RECORDING_COPIES;
+    if (Files.size(file) > bytesMax) {
+      throw ClusterException.local(
+          "%s is larger than %d MiB, the limit for this heap".formatted(name, bytesMax >> 20),
+          "give Java more memory, as with RAFTCTL_JAVA_OPTS=-Xmx8g");
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return decode(in);
+    }
+  }
+
+  private static String decode(InputStream in) throws IOException {
     byte[] bytes = new TextInput(in).readAllBytes();
     return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
   }
 
-  /// As [#read(InputStream)].
-  public static String read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return read(in);
-    }
-  }
-
   /// The text of a file that the user has named; empty if there is no such file.
   public static Optional<String> find(String name, Console console) {
-    try {
-      return Optional.of(read(console.directory().resolve(name)));
+    try (InputStream in = Files.newInputStream(console.directory().resolve(name))) {
+      return Optional.of(read(in, name));
     } catch (CharacterCodingException e) {
       throw ClusterException.usage(name + " is not valid UTF-8", ADVICE);
     } catch (NoSuchFileException e) {

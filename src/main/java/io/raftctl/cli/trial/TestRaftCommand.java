@@ -14,7 +14,7 @@ import io.raftctl.lab.trial.Trial.Stage;
 import io.raftctl.lab.trial.network.Network;
 import io.raftctl.lab.trial.network.Processes;
 import io.raftctl.lab.trial.wire.FieldNames;
-import io.raftctl.process.UserProgram;
+import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

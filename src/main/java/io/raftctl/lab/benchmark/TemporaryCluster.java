@@ -6,8 +6,8 @@ import io.raftctl.client.Endpoints;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.directory.NodeDescription;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import io.raftctl.lab.cluster.process.ProcessStat;
+import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.ProcessTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +39,7 @@ public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
   List<Long> residentBytes() {
     return cluster.description().nodes().stream()
         .flatMap(node -> Stream.ofNullable(node.process()))
-        .map(process -> ProcessStat.status(process.pid(), "VmRSS:").replace(" kB", ""))
-        .filter(kibibytes -> !kibibytes.isEmpty())
-        .map(kibibytes -> Long.parseLong(kibibytes) << 10)
+        .flatMap(process -> ProcessTable.residentBytes(process.pid()).stream().boxed())
         .toList();
   }
 

@@ -9,9 +9,9 @@ import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import io.raftctl.lab.cluster.process.Signal;
-import java.io.File;
+import io.raftctl.system.BackgroundProcess;
+import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.Signal;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -125,9 +125,8 @@ public final class FaultKeeper {
     try {
       Path folder = Files.createDirectories(new ClusterDirectory(cluster.directory()).faults());
       Process process =
-          NodeProcess.inOwnSession(NodeProcess.DETACHED_TRAP, words)
+          BackgroundProcess.detached(words)
               .directory(cluster.directory().toFile())
-              .redirectInput(new File("/dev/null"))
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(folder.resolve("keeper.log").toFile()))
               .start();

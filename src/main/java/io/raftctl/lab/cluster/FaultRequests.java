@@ -10,11 +10,11 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.system.LocalFiles;
+import io.raftctl.system.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -91,6 +91,6 @@ public final class FaultRequests {
   /// Writes a file, so that readers never see a part of it.
   static void publish(Path file, String text) throws IOException {
     Path fresh = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    LocalFiles.rename(fresh, file);
   }
 }

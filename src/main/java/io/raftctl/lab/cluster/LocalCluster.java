@@ -18,9 +18,9 @@ import io.raftctl.lab.cluster.observed.NodeProbe;
 import io.raftctl.lab.cluster.observed.Parallel;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import io.raftctl.lab.cluster.process.Signal;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.Signal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,6 +141,10 @@ public final class LocalCluster implements AutoCloseable {
       throw ClusterException.unavailable(
           "process " + supervisor.pid() + ", which runs the cluster, does not end",
           "end it with: kill -9 " + supervisor.pid());
+    }
+    // On Windows the signal has killed the supervisor before it could clean up.
+    if (!Signal.canBeHandled()) {
+      attach(description, registry, program).stopAll();
     }
   }
 

@@ -9,10 +9,11 @@ import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.RunningCluster;
 import io.raftctl.lab.cluster.process.Polling;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import io.raftctl.lab.cluster.process.ProcessStat;
-import io.raftctl.lab.cluster.process.Signal;
-import java.io.File;
+import io.raftctl.system.BackgroundProcess;
+import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.ProcessTable;
+import io.raftctl.system.Signal;
+import io.raftctl.system.Watchdog;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One node of a local cluster, and its process if it runs.
@@ -46,16 +46,6 @@ public final class NodeProcess {
   /// The `--exec-timeout` of the nodes, unless the user's environment has another one. After this
   /// time without a reply from the state machine's program, the nodes skip the command.
   private static final String EXEC_TIMEOUT = "10s";
-
-  /// Runs a command in a session of its own, so that no signal to the process group of its parent
-  /// reaches it. `timeout` and a closed terminal send such signals. macOS has no `setsid`.
-  private static final String OWN_SESSION_SHELL =
-      "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
-
-  // Without a session of their own, the nodes share the terminal of their parent, but must ignore
-  // Ctrl-C and Ctrl-Z.
-  private static final String ATTACHED_TRAP = "trap '' INT TSTP; ";
-  static final String DETACHED_TRAP = "trap '' INT TSTP HUP; ";
 
   /// The settings of `raftctl node` that the user may have set for another node. Nodes of a local
   /// cluster get theirs by their command lines only. Other settings, such as
@@ -95,10 +85,10 @@ public final class NodeProcess {
     final boolean isChild;
     volatile boolean endExpected;
 
-    /// Whether this session has paused the process. On Linux, [ProcessStat] says more.
+    /// Whether this session has paused the process.
     volatile boolean paused;
 
-    volatile @Nullable PauseGuard guard;
+    volatile @Nullable Watchdog guard;
 
     /// The requests to send when the pause ends, in their order. Guarded by itself, also while they
     /// are sent.
@@ -119,10 +109,10 @@ public final class NodeProcess {
     }
 
     void releaseGuard() {
-      PauseGuard known = guard;
+      Watchdog known = guard;
       guard = null;
       if (known != null) {
-        known.release();
+        known.close();
       }
     }
   }
@@ -180,16 +170,15 @@ public final class NodeProcess {
     return state(running);
   }
 
-  /// Linux reports the state of the process, which any session may have paused or resumed. On other
-  /// systems, a session knows only its own pauses.
-  private static State state(@Nullable Running process) {
+  /// Any session may have paused or resumed the process. Linux reports its state. On other systems,
+  /// a file of the cluster does.
+  private State state(@Nullable Running process) {
     if (process == null || process.hasEnded()) {
       return State.DOWN;
     }
+    long pid = process.identity.pid();
     boolean paused =
-        ProcessStat.of(process.identity.pid())
-            .map(stat -> stat.state() == 'T')
-            .orElse(process.paused);
+        ProcessTable.isStopped(pid).orElseGet(() -> Files.exists(directory.pausedFile(id())));
     return paused ? State.PAUSED : State.RUNNING;
   }
 
@@ -210,12 +199,12 @@ public final class NodeProcess {
     List<String> words = cluster.command(node, now, !detached);
     try {
       Files.deleteIfExists(directory.readyFile(id()));
+      Files.deleteIfExists(directory.pausedFile(id()));
       TimedFaults.forget(directory, id());
       logStart = Files.exists(node.log()) ? Files.size(node.log()) : 0;
       ProcessBuilder builder =
-          inOwnSession(detached ? DETACHED_TRAP : ATTACHED_TRAP, words)
+          (detached ? BackgroundProcess.detached(words) : BackgroundProcess.attached(words))
               .directory(directory.path().toFile())
-              .redirectInput(detached ? Redirect.from(new File("/dev/null")) : Redirect.PIPE)
               .redirectErrorStream(true)
               .redirectOutput(Redirect.appendTo(node.log().toFile()));
       replaceSettings(builder.environment());
@@ -226,12 +215,6 @@ public final class NodeProcess {
     } catch (IOException e) {
       throw FileErrors.failed("cannot start node " + id(), e);
     }
-  }
-
-  /// @param before commands of the shell that run first
-  static ProcessBuilder inOwnSession(String before, List<String> command) {
-    Stream<String> shell = Stream.of("/bin/sh", "-c", before + OWN_SESSION_SHELL, "sh");
-    return new ProcessBuilder(Stream.concat(shell, command.stream()).toList());
   }
 
   /// Removes the settings of another node. Other settings count unless the command line has them.
@@ -306,14 +289,41 @@ public final class NodeProcess {
     }
     now.releaseGuard(); // Somebody else may have ended an earlier pause.
     // A frozen process cannot detect the end of its parent, so a guard does.
-    now.guard = detached ? null : PauseGuard.of(now.identity);
+    now.guard = detached ? null : guard(now.identity);
     now.paused = Signal.STOP.sendTo(now.identity);
+    notePause(now.paused);
     // The process sends nothing once the signal has taken effect.
     var _ = Polling.untilOrFail(KILL_TIMEOUT, () -> state(now) != State.RUNNING);
     if (now.exit.isDone()) {
       now.releaseGuard(); // The process has ended in the meantime, and its pid may be reused.
     }
     return now.paused;
+  }
+
+  private static Watchdog guard(ProcessIdentity process) {
+    try {
+      Watchdog guard = Watchdog.sending(Signal.KILL);
+      guard.guard(process.pid());
+      return guard;
+    } catch (IOException e) {
+      throw ClusterException.local(
+          "cannot pause the node, because its watchdog does not start: " + e.getMessage(),
+          Watchdog.START_HINT);
+    }
+  }
+
+  private void notePause(boolean isPaused) {
+    Path file = directory.pausedFile(id());
+    try {
+      if (isPaused) {
+        Files.createDirectories(directory.faults());
+        Files.write(file, new byte[0]);
+      } else {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot record the pause of node " + id(), e);
+    }
   }
 
   /// Makes the clock of the node jump ahead, now or at the end of a pause. Returns false if the
@@ -401,6 +411,7 @@ public final class NodeProcess {
     boolean sent = Signal.CONT.sendTo(now.identity);
     now.paused = false;
     now.releaseGuard();
+    notePause(false);
     sendDelayed();
     return sent;
   }
@@ -414,12 +425,7 @@ public final class NodeProcess {
     now.endExpected = true;
     signal.sendTo(now.identity);
     if (signal == Signal.TERM) {
-      try {
-        // A frozen process must run again to be able to end.
-        Signal.CONT.sendTo(now.identity);
-      } catch (ClusterException e) {
-        // Other processes end without it, and `stop` kills a frozen one.
-      }
+      Signal.CONT.sendTo(now.identity); // A frozen process must run again to be able to end.
     }
     return waitForEnd(now, timeout);
   }

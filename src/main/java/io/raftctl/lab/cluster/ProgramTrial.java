@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.lab.cluster.process.Signal;
-import io.raftctl.process.InheritedState;
-import java.io.File;
+import io.raftctl.system.BackgroundProcess;
+import io.raftctl.system.UserProgram;
+import io.raftctl.system.Watchdog;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +28,10 @@ final class ProgramTrial {
   static void require(String command, Path directory) {
     try {
       Process shell =
-          InheritedState.CURRENT
-              .applyTo(new ProcessBuilder("/bin/sh", "-c", command), Map.of())
+          UserProgram.ofScript(command, Map.of())
+              .builder()
               .directory(directory.toFile())
-              .redirectInput(Redirect.from(new File("/dev/null")))
+              .redirectInput(BackgroundProcess.NO_INPUT)
               .redirectErrorStream(true) // A command with 2>&1 writes the reason to its output.
               .start();
       boolean ended = shell.waitFor(SECONDS_MAX, TimeUnit.SECONDS);
@@ -48,7 +47,7 @@ final class ProgramTrial {
             "give another --exec; a relative path starts at " + directory);
       }
     } catch (IOException e) {
-      throw ClusterException.local("cannot start a shell: " + e.getMessage(), Signal.SHELL_HINT);
+      throw ClusterException.local("cannot start a shell: " + e.getMessage(), Watchdog.START_HINT);
     } catch (InterruptedException e) {
       throw ClusterException.interrupted(ErrorCode.UNAVAILABLE);
     }

@@ -3,8 +3,6 @@ package io.raftctl.lab.cluster;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import io.raftctl.lab.cluster.process.Signal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,10 +62,8 @@ public final class TimedFaults {
     forget(directory, id);
     cluster.catchUp();
     NodeProcess node = cluster.node(id).orElse(null);
-    if (node != null && !cluster.launch(node) && !node.resume()) {
-      // Only Linux shows a pause that another session has begun.
-      ProcessIdentity process = node.description().process();
-      var _ = process != null && Signal.CONT.sendTo(process);
+    if (node != null && !cluster.launch(node)) {
+      var _ = node.resume();
     }
   }
 

@@ -1,14 +1,18 @@
 package io.raftctl.lab.repl;
 
-import io.raftctl.lab.cluster.process.ProcessStat;
-import io.raftctl.lab.cluster.process.Signal;
+import io.raftctl.system.ProcessExit;
+import io.raftctl.system.ProcessTable;
+import io.raftctl.system.Signal;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jline.utils.Signals;
 
 /// Forwards the signals of this process to a command that it runs.
 public final class PassedSignals {
   private final CompletableFuture<Process> command = new CompletableFuture<>();
+  private final Set<Signal> received = ConcurrentHashMap.newKeySet();
 
   /// Sets the command that gets the signals, including those that came before its start.
   public void passTo(Process started) {
@@ -29,10 +33,11 @@ public final class PassedSignals {
   /// @param end ends the command
   public void passEndingSignals(Runnable end) {
     Signals.register("INT", this::interrupt);
-    for (String signal : List.of("TERM", "HUP")) {
+    for (Signal signal : List.of(Signal.TERM, Signal.HUP)) {
       Signals.register(
-          signal,
+          signal.name(),
           () -> {
+            received.add(signal);
             var _ = command.thenRun(end);
           });
     }
@@ -44,7 +49,9 @@ public final class PassedSignals {
   }
 
   private void interrupt() {
-    if (!command.isDone() || !isInForeground()) {
+    received.add(Signal.INT);
+    // A terminal sends Ctrl-C to the command too, which must not get it twice.
+    if (!command.isDone() || !ProcessTable.isInForeground()) {
       pass(Signal.INT);
     }
   }
@@ -53,10 +60,8 @@ public final class PassedSignals {
     var _ = command.thenAccept(process -> signal.sendTo(List.of(process.toHandle())));
   }
 
-  /// Whether a terminal sends Ctrl-C to this process. The command has got the same signal then, and
-  /// must not get it twice. On systems without `/proc` this is assumed.
-  private static boolean isInForeground() {
-    long pid = ProcessHandle.current().pid();
-    return ProcessStat.of(pid).map(ProcessStat::isInForeground).orElse(true);
+  /// Makes this process end by the signal that it has received, if that has ended the command.
+  public void followEnd(int exitCode) {
+    received.forEach(signal -> ProcessExit.follow(signal, exitCode));
   }
 }

@@ -1,16 +1,16 @@
 package io.raftctl.lab.repl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.ScriptRunner;
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jline.reader.EndOfFileException;
@@ -19,8 +19,10 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
 import org.jline.reader.impl.LineReaderImpl;
+import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
+import org.jline.utils.InfoCmp.Capability;
 
 /// The interactive session: reads lines, runs them, and prints notices in between.
 ///
@@ -32,8 +34,12 @@ public final class Prompt {
   private static final Logger JLINE = Logger.getLogger("org.jline");
 
   private static final int HISTORY_LINES = 5000;
-  private static final Set<PosixFilePermission> OWNER_ONLY =
-      PosixFilePermissions.fromString("rw-------");
+
+  /// A larger history is corrupt, and would delay the prompt.
+  private static final long HISTORY_BYTES_MAX = 64 << 20;
+
+  private static final int COLUMNS = 80;
+  private static final int ROWS = 24;
 
   private final Interpreter interpreter;
   private final ScriptRunner script;
@@ -69,8 +75,16 @@ public final class Prompt {
         reader.setCompleter(new Completion(interpreter, monitor));
         monitor.start();
         runLines(lines, reader, monitor);
-        reader.getHistory().save();
+        saveHistory(reader);
       }
+    }
+  }
+
+  private static void saveHistory(LineReader reader) {
+    try {
+      reader.getHistory().save();
+    } catch (IOException e) {
+      // The session has worked without it.
     }
   }
 
@@ -79,7 +93,13 @@ public final class Prompt {
     while (!ended) {
       try {
         String line = lines.next(prompt(monitor.leaderInWords()));
-        ended = runCommand(line, reader);
+        if (List.of("clear", "cls").contains(line.strip())) {
+          reader.getTerminal().puts(Capability.clear_screen);
+        } else if (line.indexOf('\uFFFD') >= 0) {
+          reader.printAbove("raftctl: the line is not valid UTF-8; set the terminal to UTF-8");
+        } else {
+          ended = runCommand(line, reader);
+        }
       } catch (UserInterruptException e) {
         ended = false; // Ctrl-C discards the line only.
       } catch (EndOfFileException e) {
@@ -143,16 +163,27 @@ public final class Prompt {
   }
 
   /// A JLine terminal that uses the system's own calls. It unpacks no native libraries, and accepts
-  /// terminals with few features.
+  /// terminals with few features. Text is UTF-8 in every locale, as in all other input and output.
   static Terminal terminal() throws IOException {
     JLINE.setLevel(Level.OFF);
-    return TerminalBuilder.builder()
-        .name("raftctl")
-        .system(true)
-        .providers("ffm,exec")
-        .dumb(true)
-        .nativeSignals(true)
-        .build();
+    Terminal terminal =
+        TerminalBuilder.builder()
+            .name("raftctl")
+            .system(true)
+            // With `| tee`, a prompt on standard error would overtake the output.
+            .systemOutput(TerminalBuilder.SystemOutput.SysOut)
+            .encoding(UTF_8)
+            .stdinEncoding(UTF_8)
+            .stdoutEncoding(UTF_8)
+            .stderrEncoding(UTF_8)
+            .providers("ffm,exec")
+            .dumb(true)
+            .nativeSignals(true)
+            .build();
+    if (terminal.getWidth() == 0) {
+      terminal.setSize(new Size(COLUMNS, ROWS)); // Some shells in containers report no size.
+    }
+    return terminal;
   }
 
   /// Creates the file if it is missing, readable by its owner only, because lines may contain
@@ -163,10 +194,10 @@ public final class Prompt {
     try {
       Files.createDirectories(file.getParent());
       if (!Files.exists(file)) {
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        LocalFiles.createPrivate(file).close();
       }
-      Files.setPosixFilePermissions(file, OWNER_ONLY);
-      return true;
+      LocalFiles.makePrivate(file);
+      return Files.isRegularFile(file) && Files.size(file) <= HISTORY_BYTES_MAX;
     } catch (IOException e) {
       return false;
     }

@@ -60,13 +60,19 @@ public final class Interpreter {
 
   public Result run(String line) {
     try {
-      List<String> words = CommandWords.of(line);
+      List<String> words = withoutProgram(CommandWords.of(line));
       return words.isEmpty() ? Result.DONE : cluster.run(() -> run(words));
     } catch (ClusterException e) {
       return new Result(report.applyAsInt(e), cluster.isBroken());
     } finally {
       out.flush();
     }
+  }
+
+  /// People paste commands from the manual, such as `raftctl status`.
+  private static List<String> withoutProgram(List<String> words) {
+    boolean hasProgram = words.size() > 1 && words.getFirst().matches("(.*/)?raftctl");
+    return hasProgram ? words.subList(1, words.size()) : words;
   }
 
   private Result run(List<String> words) {

@@ -14,17 +14,14 @@ import io.raftctl.service.admin.ServedNode;
 import io.raftctl.service.budget.Budget;
 import io.raftctl.service.budget.Share;
 import io.raftctl.service.store.StoreService;
+import io.raftctl.system.ProcessTable;
 import io.raftctl.transport.MessageCounts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.ToLongFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The node's metrics in the text format of Prometheus.
@@ -34,11 +31,9 @@ public final class NodeMetrics {
   public static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
   /// The state of this process, which only Linux has as a file.
-  private static final Path PROCESS = Path.of("/proc/self/status");
-
-  private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s+([0-9]+) kB");
 
   private final ServedNode served;
+
   private final NodeServices services;
   private final EtcdSettings settings;
   private final NodeCertificates certificates;
@@ -313,13 +308,6 @@ public final class NodeMetrics {
   }
 
   private static void sampleResidentBytes(DoubleConsumer sample) {
-    try {
-      Matcher resident = RESIDENT.matcher(Files.readString(PROCESS));
-      if (resident.find()) {
-        sample.accept(Double.parseDouble(resident.group(1)) * 1024);
-      }
-    } catch (IOException e) {
-      // Other systems than Linux have no such file, and get no sample.
-    }
+    ProcessTable.residentBytes(ProcessHandle.current().pid()).ifPresent(sample::accept);
   }
 }

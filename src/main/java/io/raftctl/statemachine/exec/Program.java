@@ -1,6 +1,8 @@
 package io.raftctl.statemachine.exec;
 
-import io.raftctl.process.UserProgram;
+import io.raftctl.system.Activity;
+import io.raftctl.system.ProcessTree;
+import io.raftctl.system.UserProgram;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +89,7 @@ final class Program implements AutoCloseable {
     try {
       return new Program(script.startWithPipes(), log);
     } catch (IOException e) {
-      throw new ProgramEndedException("sh cannot be started: " + e.getMessage());
+      throw new ProgramEndedException("the shell cannot be started: " + e.getMessage());
     }
   }
 

@@ -153,7 +153,8 @@ class LessonsTest {
 
     assertThat(left.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(left.out()).contains("\"task\":\"open\"");
-    assertThat(left.err()).contains("you have left the lesson");
+    assertThat(left.err()).isEmpty();
+    assertThat(run(List.of("quit"), "learn").err()).contains("you have left the lesson");
   }
 
   @Test

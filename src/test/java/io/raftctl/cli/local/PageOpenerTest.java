@@ -7,7 +7,6 @@ import io.raftctl.api.ClusterException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -29,8 +28,9 @@ class PageOpenerTest {
     new PageOpener(Map.of("BROWSER", "/no/such/program:" + program + " --new")).open(ADDRESS);
 
     assertThat(seen).hasContent("--new " + ADDRESS + "\n");
-    assertThat(new PageOpener(Map.of("BROWSER", "show %s now")).commands(ADDRESS))
-        .startsWith(List.of("show", ADDRESS, "now"));
+
+    new PageOpener(Map.of("BROWSER", program + " %s now")).open(ADDRESS);
+    assertThat(seen).hasContent(ADDRESS + " now\n");
   }
 
   @Test
@@ -45,5 +45,18 @@ class PageOpenerTest {
             e ->
                 assertThat(e.problem().hint())
                     .contains("open " + ADDRESS, "ssh -L 9001:127.0.0.1:9001 HOST"));
+  }
+
+  /// A snap cannot read hidden folders of the home directory.
+  @Test
+  void pagesAreOutsideOfHiddenFolders() {
+    assertThat(new PageOpener(Map.of("HOME", "/home/a")).folder())
+        .isEqualTo(Path.of("/home/a/raftctl-pages"));
+    assertThat(
+            new PageOpener(Map.of("HOME", "/home/a", "XDG_STATE_HOME", "/home/a/.state")).folder())
+        .isEqualTo(Path.of("/home/a/raftctl-pages"));
+    assertThat(
+            new PageOpener(Map.of("HOME", "/home/a", "XDG_STATE_HOME", "/home/a/state")).folder())
+        .isEqualTo(Path.of("/home/a/state/raftctl/pages"));
   }
 }

@@ -12,7 +12,7 @@ import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
-import io.raftctl.lab.cluster.process.Signal;
+import io.raftctl.system.Signal;
 import io.raftctl.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;

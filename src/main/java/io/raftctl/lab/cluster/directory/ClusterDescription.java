@@ -1,6 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftctl.api.ClusterException;
@@ -10,6 +8,7 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.api.file.PrivateFiles;
 import io.raftctl.client.Endpoints;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -20,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster.lock     locked while cluster.json is changed
 /// program          `store`, or --exec-protocol and, from the second line on, --exec
 /// tls/             certificates and keys, with --tls
-/// faults/          requests to the FaultKeeper, and the ends of timed faults
+/// faults/          requests to the FaultKeeper, the ends of timed faults, and marks of pauses
 /// ```
 public record ClusterDirectory(Path path) {
   private static final String TEMPORARY = "raftctl-";
@@ -208,6 +206,11 @@ public record ClusterDirectory(Path path) {
     return path.resolve("faults");
   }
 
+  /// Exists while a node is paused, for systems that do not show that.
+  public Path pausedFile(String node) {
+    return faults().resolve(node + ".paused");
+  }
+
   /// Deletes the requests and timed faults of an earlier run.
   public void clearFaults() {
     try {
@@ -231,7 +234,8 @@ public record ClusterDirectory(Path path) {
       PrivateFiles.createDirectory(path);
       // The first write of `cluster.json` may have been interrupted.
       if (!Files.exists(path.resolve(DESCRIPTION))
-          && !list(path).stream().allMatch(file -> file.endsWith(DESCRIPTION + NEW))) {
+          && !list(path).stream()
+              .allMatch(file -> file.endsWith(DESCRIPTION + NEW) || isClutter(file))) {
         throw ClusterException.local(
             path + " contains files that do not belong to a cluster",
             "choose another directory with --data");
@@ -244,6 +248,10 @@ public record ClusterDirectory(Path path) {
           "cannot write to the directory " + path, "choose another with --data");
     }
     return missing;
+  }
+
+  private static boolean isClutter(Path file) {
+    return LocalFiles.isClutter(file.getFileName().toString());
   }
 
   /// Deletes the directory if it is empty. A directory that another process uses is not empty.
@@ -307,8 +315,8 @@ public record ClusterDirectory(Path path) {
     Path file = path.resolve(name);
     Path fresh = path.resolve(name + NEW);
     try {
-      Files.writeString(fresh, content, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      LocalFiles.sync(Files.writeString(fresh, content));
+      LocalFiles.rename(fresh, file);
     } catch (IOException e) {
       boolean _ = fresh.toFile().delete(); // It may have been written only in part.
       throw FileErrors.failed("cannot write " + file, e);
@@ -421,7 +429,11 @@ public record ClusterDirectory(Path path) {
         deleteTree(file);
       }
     }
-    Files.deleteIfExists(root);
+    try {
+      LocalFiles.delete(root);
+    } catch (NoSuchFileException e) {
+      // It is gone already.
+    }
   }
 
   /// The files in a folder; none if it is missing.

@@ -8,7 +8,7 @@ import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.JsonData;
 import io.raftctl.lab.cluster.ClusterPlan;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.FileErrors;
+import io.raftctl.system.LocalFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -33,19 +34,15 @@ public record ClusterRegistry(Path folder) {
 
   private static final String FOLDER_HINT = "set XDG_STATE_HOME to a directory that can be written";
 
-  /// The registry in `$XDG_STATE_HOME/raftctl/clusters`, by default below `~/.local/state`.
+  /// The registry in `$XDG_STATE_HOME/raftctl/clusters`, by default below `~/.local/state`, and on
+  /// Windows below `%LOCALAPPDATA%`.
   public static ClusterRegistry ofUser(Map<String, String> environment) {
     return new ClusterRegistry(stateFolder(environment).resolve("clusters"));
   }
 
   /// The folder for the registry and the history of the prompt.
   public static Path stateFolder(Map<String, String> environment) {
-    String state = environment.get("XDG_STATE_HOME");
-    if (state != null && Path.of(state).isAbsolute()) {
-      return Path.of(state, "raftctl");
-    }
-    String home = environment.getOrDefault("HOME", System.getProperty("user.home", "."));
-    return Path.of(home, ".local", "state", "raftctl");
+    return LocalFiles.stateHome(environment).resolve("raftctl");
   }
 
   /// Runs `work` under the lock of the registry, which all processes of this user share.

@@ -1,7 +1,7 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.lab.cluster.LocalCluster;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

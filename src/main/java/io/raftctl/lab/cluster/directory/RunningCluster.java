@@ -1,13 +1,11 @@
 package io.raftctl.lab.cluster.directory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.ProcessTable;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -19,9 +17,9 @@ import java.util.regex.Pattern;
 /// A local cluster that was found by the processes of its nodes. It can thus be stopped even if its
 /// directory was moved or deleted, or its entry in the registry is lost.
 ///
-/// The command line of a node (`JavaNodeProgram`) names its cluster and directory. Linux shows the
-/// command line, the environment and the working directory in `/proc`. On other systems no cluster
-/// is found.
+/// The command line of a node (`JavaNodeProgram`) names its cluster and directory. Windows does not
+/// show it, so no cluster is found there. Only Linux also shows the environment and the working
+/// directory.
 ///
 /// @param description the content of `cluster.json`, even if the directory was moved; if it was
 ///   deleted, a description of the running nodes
@@ -35,12 +33,11 @@ public record RunningCluster(
   /// The cluster id: the name at the first start, and a random part.
   private static final Pattern CLUSTER = Pattern.compile("(.+)-[0-9a-f]{16}");
 
-  /// @param process its folder in `/proc`
   /// @param detached whether it outlives the process that started it
   private record FoundNode(
       String cluster,
       Path startedIn,
-      Path process,
+      ProcessHandle process,
       boolean detached,
       NodeDescription description) {}
 
@@ -55,16 +52,17 @@ public record RunningCluster(
 
   private static RunningCluster of(List<FoundNode> nodes) {
     FoundNode any = nodes.getFirst();
-    Map<String, String> environment = new HashMap<>();
-    for (String variable : strings(any.process().resolve("environ"))) {
-      int end = variable.indexOf('=');
-      environment.put(variable.substring(0, Math.max(end, 0)), variable.substring(end + 1));
-    }
+    Map<String, String> shown = ProcessTable.environment(any.process());
+    Map<String, String> environment = shown.isEmpty() ? System.getenv() : shown;
     String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
+    // The working directory stays correct if the directory is renamed.
     ClusterDescription description =
         read(any.startedIn(), any.cluster())
-            .or(() -> workingDirectory(any).flatMap(place -> read(place, any.cluster())))
-            .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
+            .or(
+                () ->
+                    ProcessTable.workingDirectory(any.process())
+                        .flatMap(place -> read(place, any.cluster())))
+            .orElseGet(() -> describe(nodes, shown.getOrDefault(NAME_VARIABLE, firstName)));
     return new RunningCluster(description, any.startedIn(), ClusterRegistry.ofUser(environment));
   }
 
@@ -98,8 +96,7 @@ public record RunningCluster(
   }
 
   private static Optional<FoundNode> node(ProcessHandle process) {
-    Path place = Path.of("/proc", Long.toString(process.pid()));
-    List<String> words = strings(place.resolve("cmdline"));
+    List<String> words = ProcessTable.arguments(process);
     int command = words.indexOf("node");
     Map<String, String> options = new HashMap<>();
     for (int i = command + 1; command >= 0 && i + 1 < words.size(); i++) {
@@ -121,7 +118,7 @@ public record RunningCluster(
     NodeDescription node =
         new NodeDescription(id, address, http, ProcessIdentity.of(process), data, log);
     boolean detached = !words.contains("--exit-with-stdin");
-    return Optional.of(new FoundNode(cluster, directory, place, detached, node));
+    return Optional.of(new FoundNode(cluster, directory, process, detached, node));
   }
 
   /// Describes a cluster whose `cluster.json` is lost.
@@ -147,24 +144,6 @@ public record RunningCluster(
       return new ClusterDirectory(directory).read().filter(it -> it.cluster().equals(cluster));
     } catch (ClusterException e) {
       return Optional.empty(); // The processes have enough information to be stopped.
-    }
-  }
-
-  /// The working directory stays correct if the directory is renamed.
-  private static Optional<Path> workingDirectory(FoundNode node) {
-    try {
-      return Optional.of(Files.readSymbolicLink(node.process().resolve("cwd")));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  /// The parts of a file in `/proc`; empty if it cannot be read.
-  private static List<String> strings(Path file) {
-    try {
-      return List.of(new String(Files.readAllBytes(file), UTF_8).split("\0"));
-    } catch (IOException e) {
-      return List.of(); // The process has ended, or belongs to another user.
     }
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.observed.Parallel;
-import io.raftctl.lab.cluster.process.ProcessIdentity;
+import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

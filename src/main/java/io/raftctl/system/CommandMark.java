@@ -1,10 +1,9 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +30,7 @@ public final class CommandMark {
   }
 
   /// The text that the environment of each marked process contains.
-  public String text() {
+  String text() {
     return mark;
   }
 
@@ -57,9 +56,10 @@ public final class CommandMark {
   }
 
   private boolean isMarked(ProcessHandle process) {
-    Path environment = Path.of("/proc", Long.toString(process.pid()), "environ");
+
     try {
-      return Files.readString(environment, ISO_8859_1).contains(mark);
+      return Files.readString(ProcFiles.path(process.pid() + "/environ"), ISO_8859_1)
+          .contains(mark);
     } catch (IOException e) {
       return false; // It has ended, or belongs to another user.
     }

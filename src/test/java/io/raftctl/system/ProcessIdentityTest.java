@@ -1,4 +1,4 @@
-package io.raftctl.lab.cluster.process;
+package io.raftctl.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,13 +1,15 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A program of the user, which inherits the state of the [InheritedState].
@@ -19,17 +21,22 @@ import org.jspecify.annotations.Nullable;
 /// @param variables added to the caller's environment; an empty value removes a variable
 /// @param directory the working directory; empty for that of this process
 public record UserProgram(List<String> words, Map<String, String> variables, Path directory) {
-  private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
+  private static final boolean IS_LINUX = OperatingSystem.LINUX.isCurrent();
 
   /// Java gives the number and the text of a system error only in the message of the exception.
   private static final Pattern SYSTEM_ERROR =
       Pattern.compile("\\berror[=:] ?([0-9]+),? \\(?([^)]+)");
 
-  /// A script for `sh -c`.
+  /// A script for `sh -c`, or on Windows for `cmd.exe`.
   ///
   /// A node needs more open files than most callers allow, so Java raises its limit. The script
   /// gets the caller's limit back. For other programs, the launcher tells Java to keep the limit.
   public static UserProgram ofScript(String script, Map<String, String> variables) {
+    if (OperatingSystem.WINDOWS.isCurrent()) {
+      List<String> words =
+          Stream.concat(WindowsCommandLine.SHELL.stream(), Stream.of(script)).toList();
+      return new UserProgram(words, variables, Path.of(""));
+    }
     String limit = InheritedState.CURRENT.openFilesMax();
     String reset = limit.isEmpty() ? "" : "ulimit -S -n " + limit + " 2>/dev/null; ";
     return new UserProgram(List.of("sh", "-c", reset + script), variables, Path.of(""));
@@ -65,9 +72,18 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
     }
   }
 
-  private ProcessBuilder builder() {
-    File folder = directory.toAbsolutePath().toFile();
-    return InheritedState.CURRENT.applyTo(new ProcessBuilder(words).directory(folder), variables);
+  /// A builder for a program that needs nothing of the caller except its variables.
+  public ProcessBuilder builder() {
+    Path folder = directory.toAbsolutePath();
+    ProcessBuilder builder = new ProcessBuilder(words).directory(folder.toFile());
+    InheritedState.CURRENT.applyTo(builder, variables);
+    if (OperatingSystem.WINDOWS.isCurrent()) {
+      List<String> line = new ArrayList<>(WindowsCommandLine.quoted(words));
+      String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
+      line.set(0, WindowsCommandLine.located(words.getFirst(), folder, path));
+      builder.command(line);
+    }
+    return builder;
   }
 
   private static Process start(ProcessBuilder builder) throws IOException {

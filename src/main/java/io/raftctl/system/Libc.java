@@ -1,4 +1,4 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
@@ -11,11 +11,13 @@ import java.lang.invoke.MethodHandle;
 import java.util.Arrays;
 import java.util.List;
 
-/// Calls functions of the C library of Linux, with memory that lasts until [#close].
+/// Calls functions of the C library, with memory that lasts until [#close]. It knows no constants.
+/// Those of [Spawn] and [SystemdNotice] are Linux's, where alone these run.
 ///
 /// All calls share one method handle with six integer arguments, because Java takes tens of
 /// milliseconds to create each handle. The arguments travel in registers, so a function ignores the
-/// ones that it does not have.
+/// ones that it does not have. A variadic function must not be called: on Apple's processors, its
+/// arguments travel on the stack.
 @SuppressWarnings("restricted") // The manifest of the jar allows native access.
 final class Libc implements AutoCloseable {
   /// More than each structure that is used here needs.
@@ -32,6 +34,11 @@ final class Libc implements AutoCloseable {
   /// Calls a function that returns an `int`.
   static int call(String function, long... arguments) {
     return (int) callForPointer(function, arguments);
+  }
+
+  /// The address of a function.
+  static long address(String function) {
+    return LINKER.defaultLookup().findOrThrow(function).address();
   }
 
   private static long callForPointer(String function, long... arguments) {

@@ -1,4 +1,4 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;

@@ -1,4 +1,4 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import java.io.Closeable;
 import java.io.File;

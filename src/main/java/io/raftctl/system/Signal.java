@@ -1,6 +1,5 @@
-package io.raftctl.lab.cluster.process;
+package io.raftctl.system;
 
-import io.raftctl.api.ClusterException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +17,14 @@ public enum Signal {
   STOP,
   CONT;
 
-  /// Advice for a failed start of the shell that sends signals.
-  public static final String SHELL_HINT =
-      "check that /bin/sh is executable, and that this user may start more processes";
+  /// The right to call `NtSuspendProcess` and `NtResumeProcess`.
+  private static final int PROCESS_SUSPEND_RESUME = 0x800;
+
+  /// Whether programs can handle signals. On Windows, [#TERM] kills a process like [#KILL], [#STOP]
+  /// and [#CONT] suspend and resume it, and the others cannot be sent.
+  public static boolean canBeHandled() {
+    return !OperatingSystem.WINDOWS.isCurrent();
+  }
 
   /// Sends the signal. Returns false if the process has ended, or if the signal could not be sent.
   public boolean sendTo(ProcessIdentity process) {
@@ -31,22 +35,27 @@ public enum Signal {
     return switch (this) {
       case TERM -> running.get().destroy();
       case KILL -> running.get().destroyForcibly();
-      default -> sendByShell(process.pid());
+      default -> canBeHandled() ? sendByShell(process.pid()) : sendOnWindows(process.pid());
     };
   }
 
   /// Sends the signal to those of the processes that run, if the system allows it.
   public void sendTo(List<ProcessHandle> processes) {
     for (ProcessHandle process : processes) {
-      try {
-        boolean _ = sendTo(ProcessIdentity.of(process));
-      } catch (ClusterException e) {
-        // No shell could be started.
-      }
+      boolean _ = sendTo(ProcessIdentity.of(process));
     }
   }
 
-  /// Java can only end processes. The shell's `kill` can send all signals, and every system has it.
+  private boolean sendOnWindows(long pid) {
+    if (this != STOP && this != CONT) {
+      return false;
+    }
+    String function = this == STOP ? "NtSuspendProcess" : "NtResumeProcess";
+    return Win32.withProcess(pid, PROCESS_SUSPEND_RESUME, it -> Win32.callForInt(function, it), -1)
+        == 0;
+  }
+
+  /// Java can only end processes. The shell's `kill` can send all signals.
   private boolean sendByShell(long pid) {
     try {
       Process shell =
@@ -56,8 +65,7 @@ public enum Signal {
               .start();
       return shell.onExit().join().exitValue() == 0; // An interrupt does not end this wait.
     } catch (IOException e) {
-      throw ClusterException.local(
-          "cannot signal process " + pid + ": " + e.getMessage(), SHELL_HINT);
+      return false;
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;

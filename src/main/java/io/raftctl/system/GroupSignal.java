@@ -1,7 +1,5 @@
-package io.raftctl.cli.child;
+package io.raftctl.system;
 
-import io.raftctl.lab.cluster.process.ProcessStat;
-import io.raftctl.process.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,13 +8,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Finds out whether the signal that ends this process has also reached its command.
 ///
 /// Ctrl-C, timeout(1) and systemd signal the whole process group. A second signal would then break
 /// off the command's cleanup. Java does not learn who else got a signal, so an idle shell in the
-/// same group shows it: the signal ends that shell.
-final class GroupSignal implements AutoCloseable {
+/// same group shows it: the signal ends that shell. On Windows, Ctrl-C and the closing of the
+/// window always reach all processes of the console, so no shell is needed.
+public final class GroupSignal implements AutoCloseable {
   /// Only SIGINT, SIGTERM and SIGHUP end the shell, or the end of its input.
   private static final List<String> IDLE =
       List.of(
@@ -34,35 +34,46 @@ final class GroupSignal implements AutoCloseable {
   /// The exit code after a signal is this plus the number of the signal.
   private static final int SIGNALLED = 128;
 
-  private final Process shell;
-  private final CompletableFuture<Long> endNanos;
+  private record End(int exitCode, long nanos) {}
 
-  GroupSignal() throws IOException {
+  /// Null on Windows.
+  private final @Nullable Process shell;
+
+  private final CompletableFuture<End> end;
+
+  public GroupSignal() throws IOException {
+    if (OperatingSystem.WINDOWS.isCurrent()) {
+      shell = null;
+      end = CompletableFuture.completedFuture(new End(0, 0));
+      return;
+    }
     shell = new UserProgram(IDLE, Map.of(), Path.of("")).startWithPipes();
     shell.getErrorStream().close();
-    endNanos = shell.onExit().thenApply(_ -> System.nanoTime());
+    end = shell.onExit().thenApply(ended -> new End(ended.exitValue(), System.nanoTime()));
   }
 
   /// Tells which processes have just got a signal and do not ignore it. None has if the signal was
-  /// for this process alone, or if the system is not Linux.
-  Predicate<ProcessHandle> receivers() {
+  /// for this process alone. Only Linux shows groups and ignored signals; on other systems all
+  /// processes count.
+  public Predicate<ProcessHandle> receivers() {
     if (!hasJustArrived()) {
-      return _ -> false;
+      return _ -> shell == null;
     }
-    long bit = 1L << (shell.exitValue() - SIGNALLED - 1);
+    long bit = 1L << (end.join().exitCode - SIGNALLED - 1);
     String group = ProcessStat.status(ProcessHandle.current().pid(), "NSpgid:");
     return process ->
-        !group.isEmpty()
-            && ProcessStat.status(process.pid(), "NSpgid:").equals(group)
+        ProcessStat.status(process.pid(), "NSpgid:").equals(group)
             && (Long.parseUnsignedLong("0" + ProcessStat.status(process.pid(), "SigIgn:"), 16)
                     & bit)
                 == 0;
   }
 
   /// Stops waiting for a signal, and returns whether the group has just got one.
-  boolean finish() {
+  public boolean finish() {
     try {
-      shell.getOutputStream().close();
+      if (shell != null) {
+        shell.getOutputStream().close();
+      }
     } catch (IOException e) {
       // The shell has ended.
     }
@@ -70,15 +81,17 @@ final class GroupSignal implements AutoCloseable {
   }
 
   private boolean hasJustArrived() {
-    Long end =
-        endNanos.copy().completeOnTimeout(null, DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
-    return end != null
-        && System.nanoTime() - end < AGE_MAX.toNanos()
-        && shell.exitValue() > SIGNALLED;
+    End ended =
+        end.copy().completeOnTimeout(null, DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+    return ended != null
+        && System.nanoTime() - ended.nanos < AGE_MAX.toNanos()
+        && ended.exitCode > SIGNALLED;
   }
 
   @Override
   public void close() {
-    shell.destroyForcibly();
+    if (shell != null) {
+      shell.destroyForcibly();
+    }
   }
 }

@@ -1,10 +1,9 @@
-package io.raftctl.lab.cluster.process;
+package io.raftctl.system;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 
 /// A part of `/proc/PID/stat`, by which Linux describes a process.
@@ -12,16 +11,16 @@ import java.util.Optional;
 /// @param state a letter, such as `T` for a process that was stopped by a signal
 /// @param startTicks the time from the boot of the system to the start of the process
 /// @param isInForeground whether its terminal sends Ctrl-C to its process group
-public record ProcessStat(char state, long startTicks, boolean isInForeground) {
+record ProcessStat(char state, long startTicks, boolean isInForeground) {
   // The fields after the name of the program. They begin with the state, the third field.
   private static final int GROUP = 5 - 3;
   private static final int GROUP_OF_TERMINAL = 8 - 3;
   private static final int START_TICKS = 22 - 3;
 
   /// Nothing if the process has ended, or if the system is not Linux.
-  public static Optional<ProcessStat> of(long pid) {
+  static Optional<ProcessStat> of(long pid) {
     try {
-      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"), ISO_8859_1);
+      String stat = Files.readString(ProcFiles.path(pid + "/stat"), ISO_8859_1);
       // The name is in parentheses, and may contain spaces and parentheses.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       boolean isInForeground = fields[GROUP].equals(fields[GROUP_OF_TERMINAL]);
@@ -36,9 +35,9 @@ public record ProcessStat(char state, long startTicks, boolean isInForeground) {
   /// A value of `/proc/PID/status`; empty if it is unknown.
   ///
   /// @param name with its colon
-  public static String status(long pid, String name) {
+  static String status(long pid, String name) {
     try {
-      return Files.readAllLines(Path.of("/proc/" + pid + "/status"), ISO_8859_1).stream()
+      return Files.readAllLines(ProcFiles.path(pid + "/status"), ISO_8859_1).stream()
           .filter(line -> line.startsWith(name))
           .map(line -> line.substring(name.length()).strip())
           .findFirst()

@@ -1,4 +1,4 @@
-package io.raftctl.statemachine.exec;
+package io.raftctl.system;
 
 import java.io.File;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// because a write to a pipe makes the reader runnable before the write returns.
 ///
 /// Files are kept open, because opening one costs as much as several reads. Any thread may call it.
-final class ProcessTree implements AutoCloseable {
+public final class ProcessTree implements AutoCloseable {
   private static final int FILE_BYTES_MAX = 4096;
   private static final int FILES_MAX = 256;
 
@@ -60,19 +60,19 @@ final class ProcessTree implements AutoCloseable {
   private int processes;
 
   /// @param root the ancestor of all processes
-  ProcessTree(long root) {
+  public ProcessTree(long root) {
     this.root = String.valueOf(root);
   }
 
   /// The current activity of all processes together.
-  synchronized Activity activity() {
+  public synchronized Activity activity() {
     return activity(true);
   }
 
   /// The same without the background: processes without input, such as those that a shell starts
   /// with `&`. If a thread waits for the next command, all other threads and processes that could
   /// read it are also in the background.
-  synchronized Activity foreground() {
+  public synchronized Activity foreground() {
     return activity(false);
   }
 

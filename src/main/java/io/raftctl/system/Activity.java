@@ -1,8 +1,8 @@
-package io.raftctl.statemachine.exec;
+package io.raftctl.system;
 
 /// The current activity of a program; see [ProcessTree#activity]. The activity of several threads
 /// together is the first one in this order.
-enum Activity {
+public enum Activity {
   /// A thread runs, or is about to run.
   BUSY,
   /// A process with one thread waits for a timer, a file or the like, and will continue by itself.

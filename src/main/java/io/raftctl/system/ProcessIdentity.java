@@ -1,8 +1,7 @@
-package io.raftctl.lab.cluster.process;
+package io.raftctl.system;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -58,7 +57,7 @@ public record ProcessIdentity(long pid, long startedMillis, String bootStart) {
 
   private static String bootId() {
     try {
-      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+      return Files.readString(ProcFiles.path("sys/kernel/random/boot_id")).strip();
     } catch (IOException e) {
       return "";
     }

@@ -1,4 +1,4 @@
-package io.raftctl.process;
+package io.raftctl.system;
 
 import java.util.ArrayList;
 import java.util.Base64;
@@ -86,7 +86,7 @@ public record InheritedState(
   /// Gives the caller's variables to a program that needs nothing else of the caller.
   ///
   /// @param variables as for [#environmentWith]
-  public ProcessBuilder applyTo(ProcessBuilder builder, Map<String, String> variables) {
+  void applyTo(ProcessBuilder builder, Map<String, String> variables) {
     builder.environment().clear();
     for (String variable : environmentWith(variables)) {
       int end = variable.indexOf('=');
@@ -94,6 +94,5 @@ public record InheritedState(
         builder.environment().put(variable.substring(0, end), variable.substring(end + 1));
       }
     }
-    return builder;
   }
 }
