@@ -164,6 +164,13 @@ function _complete_raftctl() {
   done
   local -a COMP_WORDS=("${joined[@]}" "${COMP_WORDS[@]:COMP_CWORD}")
   local COMP_CWORD=${#joined[@]}
+  if [[ ${COMP_WORDS[1]} =~ ^(test-raft|with-cluster|watch|lock|elect)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
+    COMPREPLY=()
+    [[ ${COMP_WORDS[COMP_CWORD - 1]} != -- ]] ||
+      COMPREPLY=($(compgen -c -- "${COMP_WORDS[COMP_CWORD]}"))
+    type compopt &>/dev/null && compopt -o default
+    return 0
+  fi
   # Edge case: if command line has no space after subcommand, then don't assume this subcommand is selected (remkop/picocli#1468).
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} learn" ];    then _picocli_raftctl; return $?; fi
   if [ "${COMP_LINE}" = "${COMP_WORDS[0]} test-raft" ];    then _picocli_raftctl; return $?; fi
@@ -361,11 +368,20 @@ function _picocli_raftctl_learn() {
       return $?
       ;;
   esac
+  local LESSON_pos_param_args=($(_raftctl_lessons)) # 0-0 values
+  local LESSON_pos_param_args=($(_raftctl_lessons)) # 1-1 values
 
   if [[ "${curr_word}" == -* ]]; then
     COMPREPLY=( $(compgen -W "${flag_opts} ${arg_opts}" -- "${curr_word}") )
   else
     local positionals=""
+    local currIndex
+    currIndex=$(currentPositionalIndex "learn" "${arg_opts}" "${flag_opts}")
+    if (( currIndex >= 0 && currIndex <= 0 )); then
+      positionals=$( compReplyArray "${LESSON_pos_param_args[@]}" )
+    elif (( currIndex >= 1 && currIndex <= 1 )); then
+      positionals=$( compReplyArray "${LESSON_pos_param_args[@]}" )
+    fi
     local IFS=$'\n'
     COMPREPLY=( $(compgen -W "${commands// /$'\n'}${IFS}${positionals}" -- "${curr_word}") )
   fi
@@ -3600,6 +3616,10 @@ function _raftctl_keys() {
 }
 function _raftctl_nodes() {
   [[ "$curr_word" == -* ]] || ( _raftctl_endpoints; printf '%s\n' leader follower all; raftctl member ls --timeout 2s 2>/dev/null </dev/null | sed '1d;s/ .*//' )
+}
+function _raftctl_lessons() {
+  printf '%s\n' ls show elections split-votes replication isolated-leader log-repair who-may-lead figure-8 old-replies match-index leader-commit reads retries snapshots members pre-vote
+  [[ -z "$curr_word" ]] || compgen -f -- "$curr_word"
 }
 function _raftctl_endpoints() {
   local option=' (-e|--endpoints)[ =]([][[:alnum:].,:/_-]+) '

@@ -26,6 +26,8 @@ complete -c raftctl -n '__raftctl_runs learn' -s o -l output -x -a 'text json' -
 complete -c raftctl -n '__raftctl_runs learn' -l task -d 'Begin with the task of the lesson.'
 complete -c raftctl -n '__raftctl_runs learn' -l open -d 'Show the course or the lesson in a browser.'
 complete -c raftctl -n '__raftctl_runs learn' -l pages -x -a '(__fish_complete_directories)' -d 'Write the course or the lesson as offline pages.'
+complete -c raftctl -n '__raftctl_runs learn' -F -a 'ls show elections split-votes replication isolated-leader log-repair who-may-lead figure-8 old-replies match-index leader-commit reads retries snapshots members pre-vote'
+complete -c raftctl -n '__raftctl_runs learn' -F -a 'ls show elections split-votes replication isolated-leader log-repair who-may-lead figure-8 old-replies match-index leader-commit reads retries snapshots members pre-vote'
 
 complete -c raftctl -n __fish_use_subcommand -a test-raft -d 'Test your own Raft, and name the rule that it breaks'
 complete -c raftctl -n '__raftctl_runs test-raft' -s h -l help -d 'Show this help.'
@@ -39,6 +41,7 @@ complete -c raftctl -n '__raftctl_runs test-raft' -l data -x -a '(__fish_complet
 complete -c raftctl -n '__raftctl_runs test-raft' -l report -r -F -d 'Write the run as a page for a browser.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l open -d 'Show that page in a browser.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l new -x -a 'python java go' -d 'Write a starter file: python, java or go.'
+complete -c raftctl -n '__raftctl_runs test-raft' -F
 
 complete -c raftctl -n __fish_use_subcommand -a local-cluster -d 'Start a cluster of node processes on this machine'
 complete -c raftctl -n '__raftctl_runs local-cluster' -s h -l help -d 'Show this help.'
@@ -54,7 +57,7 @@ complete -c raftctl -n '__raftctl_runs local-cluster' -l tls -d 'Use TLS, with c
 complete -c raftctl -n '__raftctl_runs local-cluster' -l restore -r -F -d 'Start from a snapshot; see '\''raftctl snapshot'\''.'
 complete -c raftctl -n '__raftctl_runs local-cluster' -l keep-revision -d 'Do not raise the restored revision; fences may repeat.'
 complete -c raftctl -n '__raftctl_runs local-cluster' -l drop-tokens -d 'Revoke all restored access tokens.'
-complete -c raftctl -n '__raftctl_runs local-cluster' -l exec -x -d 'State machine program of each node (default: that of the last start, else $RAFTCTL_EXEC, else the built-in store); see docs/use/exec.md.'
+complete -c raftctl -n '__raftctl_runs local-cluster' -l exec -x -F -d 'State machine program of each node (default: that of the last start, else $RAFTCTL_EXEC, else the built-in store); see docs/use/exec.md.'
 complete -c raftctl -n '__raftctl_runs local-cluster' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of that program: lines or jsonl (default: lines).'
 complete -c raftctl -n '__raftctl_runs local-cluster' -l script -r -F -d 'Run the lines of this file; - is standard input.'
 complete -c raftctl -n '__raftctl_runs local-cluster' -l detach -d 'Start the cluster in the background.'
@@ -68,8 +71,9 @@ complete -c raftctl -n '__raftctl_runs with-cluster' -s n -l nodes -x -d 'Number
 complete -c raftctl -n '__raftctl_runs with-cluster' -l keep-on-failure -d 'Keep the data and logs of the nodes if the command fails, and print where they are.'
 complete -c raftctl -n '__raftctl_runs with-cluster' -l faults -r -F -d 'Run this script of faults beside the command.'
 complete -c raftctl -n '__raftctl_runs with-cluster' -l paper -d 'No PreVote and CheckQuorum: a cut-off leader does not step down.'
-complete -c raftctl -n '__raftctl_runs with-cluster' -l exec -x -d 'State machine program of each node (default: the built-in store); see docs/use/exec.md.'
+complete -c raftctl -n '__raftctl_runs with-cluster' -l exec -x -F -d 'State machine program of each node (default: the built-in store); see docs/use/exec.md.'
 complete -c raftctl -n '__raftctl_runs with-cluster' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of that program: lines or jsonl (default: lines).'
+complete -c raftctl -n '__raftctl_runs with-cluster' -F
 
 complete -c raftctl -n __fish_use_subcommand -a node -d 'Run one node of a cluster until it is stopped'
 complete -c raftctl -n '__raftctl_runs node' -s h -l help -d 'Show this help.'
@@ -91,7 +95,7 @@ complete -c raftctl -n '__raftctl_runs node' -l faults -d 'Let commands such as 
 complete -c raftctl -n '__raftctl_runs node' -l packets -d 'Let '\''block'\'' drop real packets; this needs NET_ADMIN.'
 complete -c raftctl -n '__raftctl_runs node' -l snapshot-bytes -x -d 'Minimum size of the log between snapshots (default: 64MiB).'
 complete -c raftctl -n '__raftctl_runs node' -l history -x -d 'Memory for old revisions, or all (default: up to 32MiB).'
-complete -c raftctl -n '__raftctl_runs node' -l exec -x -d 'State machine program, run by sh -c (default: the built-in store).'
+complete -c raftctl -n '__raftctl_runs node' -l exec -x -F -d 'State machine program, run by sh -c (default: the built-in store).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-protocol -x -a 'lines jsonl' -d 'Protocol of the program: lines or jsonl (default: lines).'
 complete -c raftctl -n '__raftctl_runs node' -l exec-timeout -x -d 'Skip a command if the program takes longer; 0s: never (default: 1m).'
 complete -c raftctl -n '__raftctl_runs node' -l tls-mode -x -a 'accept prefer require' -d 'accept, prefer or require (default); see docs/operate/security.md.'
@@ -258,6 +262,7 @@ complete -c raftctl -n '__raftctl_runs watch' -l token-file -r -F -d 'File with 
 complete -c raftctl -n '__raftctl_runs watch' -l user -x -d 'Log in as this user.'
 complete -c raftctl -n '__raftctl_runs watch' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs watch' -a '(__raftctl_keys)'
+complete -c raftctl -n '__raftctl_runs watch' -F
 
 complete -c raftctl -n __fish_use_subcommand -a history -d 'Print the changes of a key, the oldest first'
 complete -c raftctl -n '__raftctl_runs history' -s h -l help -d 'Show this help.'
@@ -312,6 +317,7 @@ complete -c raftctl -n '__raftctl_runs lock' -l tls-key -r -F -d 'Private key of
 complete -c raftctl -n '__raftctl_runs lock' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs lock' -l user -x -d 'Log in as this user.'
 complete -c raftctl -n '__raftctl_runs lock' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs lock' -F
 
 complete -c raftctl -n __fish_use_subcommand -a elect -d 'Keep a command running on one of several hosts'
 complete -c raftctl -n '__raftctl_runs elect' -s h -l help -d 'Show this help.'
@@ -328,6 +334,7 @@ complete -c raftctl -n '__raftctl_runs elect' -l tls-key -r -F -d 'Private key o
 complete -c raftctl -n '__raftctl_runs elect' -l token-file -r -F -d 'File with an access token; - reads a line of standard input.'
 complete -c raftctl -n '__raftctl_runs elect' -l user -x -d 'Log in as this user.'
 complete -c raftctl -n '__raftctl_runs elect' -l password-file -r -F -d 'File with the password; - reads a line of standard input.'
+complete -c raftctl -n '__raftctl_runs elect' -F
 
 complete -c raftctl -n __fish_use_subcommand -a status -d 'Show the nodes of the cluster'
 complete -c raftctl -n '__raftctl_runs status' -s h -l help -d 'Show this help.'
@@ -447,46 +454,46 @@ complete -c raftctl -n __fish_use_subcommand -a kill -d 'Kill nodes of a local c
 complete -c raftctl -n '__raftctl_runs kill' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs kill' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs kill' -l for -x -d 'Return at once, and let the fault end by itself after this time.'
-complete -c raftctl -n '__raftctl_runs kill' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs kill' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs kill' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a start -d 'Start nodes of a local cluster that are down'
 complete -c raftctl -n '__raftctl_runs start' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs start' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
-complete -c raftctl -n '__raftctl_runs start' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs start' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs start' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a pause -d 'Freeze nodes of a local cluster'
 complete -c raftctl -n '__raftctl_runs pause' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs pause' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs pause' -l for -x -d 'Return at once, and let the fault end by itself after this time.'
-complete -c raftctl -n '__raftctl_runs pause' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs pause' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs pause' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a resume -d 'End the pause of nodes of a local cluster'
 complete -c raftctl -n '__raftctl_runs resume' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs resume' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
-complete -c raftctl -n '__raftctl_runs resume' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs resume' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs resume' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a partition -d 'Cut all links between groups of nodes of a local cluster'
 complete -c raftctl -n '__raftctl_runs partition' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs partition' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs partition' -l for -x -d 'Return at once, and let the fault end by itself after this time.'
-complete -c raftctl -n '__raftctl_runs partition' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs partition' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs partition' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a delay -d 'Slow down the links of a local cluster'
 complete -c raftctl -n '__raftctl_runs delay' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs delay' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
 complete -c raftctl -n '__raftctl_runs delay' -l for -x -d 'Return at once, and let the fault end by itself after this time.'
-complete -c raftctl -n '__raftctl_runs delay' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs delay' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 complete -c raftctl -n '__raftctl_runs delay' -a '(__raftctl_nodes)'
 
 complete -c raftctl -n __fish_use_subcommand -a heal -d 'End all cuts, blocks and delays of a local cluster'
 complete -c raftctl -n '__raftctl_runs heal' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs heal' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
-complete -c raftctl -n '__raftctl_runs heal' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one).'
+complete -c raftctl -n '__raftctl_runs heal' -l name -x -d 'Name or directory of the local cluster (default: that of $RAFTCTL_ENDPOINTS, else that of cluster.json, here or in a parent directory, else the only detached one, else the one that runs in raftctl-data).'
 
 complete -c raftctl -n __fish_use_subcommand -a block -d 'Cut off nodes from the others, or cut one direction of a link'
 complete -c raftctl -n '__raftctl_runs block' -s h -l help -d 'Show this help.'

@@ -36,3 +36,30 @@ jobs:
         run: |
           git config --global --add safe.directory '*'
           .ci/run
+
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - system: windows-latest
+            launcher: .\dist\raftctl.cmd
+          - system: macos-latest
+            launcher: ./dist/raftctl
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - name: Build the jar with the first run
+        run: ${{ matrix.launcher }} version
+      - name: Try the main commands with java -jar
+        shell: bash
+        run: .ci/smoke java -jar "$PWD/dist/raftctl.jar"
+      - name: Try them with the launcher
+        if: runner.os == 'macOS'
+        run: .ci/smoke "$PWD/dist/raftctl"

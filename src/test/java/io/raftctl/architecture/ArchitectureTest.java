@@ -9,8 +9,13 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.raftctl.testing.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +29,10 @@ class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(location -> location.contains("/classes/"))
           .importPackages("io.raftctl");
+  private static final Pattern SYSTEM_KNOWLEDGE =
+      Pattern.compile(
+          "/proc\\b|/bin/sh|\"/dev/|\"os\\.(name|arch)|Posix|\"(posix|unix):|AclFile"
+              + "|java\\.lang\\.foreign|ATOMIC_MOVE|getFD\\(");
   private static final String BAD = "io.raftctl.architecture.bad";
   private static final JavaClasses SAMPLES = new ClassFileImporter().importPackages(BAD);
 
@@ -58,6 +67,22 @@ class ArchitectureTest {
         .containsExactly("io.raftctl.lab.simulation.world.MissingRule$RulesOfNode");
     assertThat(rules.getFields()).allMatch(it -> it.getModifiers().contains(JavaModifier.FINAL));
     assertThat(Layers.allowed("server")).contains("node").doesNotContain("lab.simulation");
+  }
+
+  /// Class files show no strings to ArchUnit, so this rule reads the sources.
+  @Test
+  void onlyOnePackageKnowsTheOperatingSystem() throws IOException {
+    Path sources = Path.of(System.getProperty("raftctl.basedir"), "src/main/java/io/raftctl");
+    List<Path> knowing = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        String code = Files.readString(file).replaceAll("(?m)^\\s*//.*", "");
+        if (SYSTEM_KNOWLEDGE.matcher(code).find()) {
+          knowing.add(sources.relativize(file));
+        }
+      }
+    }
+    assertThat(knowing).isNotEmpty().allMatch(file -> file.startsWith("system"));
   }
 
   /// Each rule must name the samples that break it, and no others.

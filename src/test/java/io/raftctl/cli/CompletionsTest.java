@@ -66,4 +66,25 @@ class CompletionsTest {
     assertThat(bash.run().out().strip().split(";")).containsExactlyInAnyOrder(offered.split(";"));
     assertThat(folder.resolve("X")).as("a key was run as a command").doesNotExist();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'learn spl', split-votes",
+    "'learn show figure', figure-8",
+    "'learn my', my.raft",
+    "'test-raft -- python3 my', 'compopt -o default'"
+  })
+  void bashCompletesLessonsAndLeavesTheArgumentsOfAProgramToItself(
+      String typed, String offered, @TempDir Path folder) throws Exception {
+    Files.createFile(folder.resolve("my.raft"));
+    String script =
+        """
+        source "$0" && COMP_WORDS=(raftctl %s) && COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+        compopt() { [ "$1" = +o ] || echo "compopt $*"; }
+        _complete_raftctl && echo "${COMPREPLY[*]}"
+        """
+            .formatted(typed);
+    Order bash = Order.of(folder, "bash", "-c", script, FOLDER.resolve("raftctl.bash").toString());
+    assertThat(bash.run().out().strip()).isEqualTo(offered);
+  }
 }

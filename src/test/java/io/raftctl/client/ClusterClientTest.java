@@ -80,16 +80,16 @@ class ClusterClientTest {
     }
   }
 
-  /// A command that was not sent is certainly not applied, even if the leader does not answer.
+  /// No node takes such a command, so it is certainly not applied, even if the leader does not
+  /// answer.
   @Test
-  void tooLargeCommandIsNotSent() throws Exception {
+  void tooLargeCommandIsNotApplied() throws Exception {
     try (ScriptedNode leader = ScriptedNode.leader(_ -> new Reply.Silence())) {
       ClusterClient client = client(Duration.ofSeconds(1), leader.endpoint());
       String command = "put k " + "ä".repeat(CommandSize.BYTES_MAX / 2);
       assertThat(client.submit(command))
           .isEqualTo(
               new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX)));
-      assertThat(leader.count(SUBMIT)).isZero();
     }
   }
 

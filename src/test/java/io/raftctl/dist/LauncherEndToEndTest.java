@@ -400,6 +400,33 @@ class LauncherEndToEndTest extends InstalledLauncher {
     }
 
     @Test
+    void laterJavaRunsTheJarButJdk25BuildsIt() throws Exception {
+      Path later = fakeJavaHome("echo later java runs");
+      Files.writeString(later.resolve("release"), "JAVA_VERSION=\"26\"\n");
+      mvn("echo \"$JAVA25_HOME\" >'" + calls + "'; cp '" + JAR + "' '" + launcher + ".jar'");
+
+      ProcessRun run =
+          first()
+              .with("RAFTCTL_JAVA_HOME", later.toString())
+              .with("JAVA_HOME", JAVA_25)
+              .with("JAVA25_HOME", "")
+              .run();
+
+      assertThat(run.out()).isEqualTo("later java runs\n");
+      assertThat(calls).hasContent(JAVA_25);
+    }
+
+    @Test
+    void wrapperBuildsTheJarWithoutMaven() throws Exception {
+      Files.move(temp.resolve("bin/mvn"), launcher.getParent().resolveSibling("mvnw"));
+      for (String tool : List.of("mkdir", "rm", "cp", "sleep")) {
+        Files.createSymbolicLink(temp.resolve("bin").resolve(tool), Path.of("/bin", tool));
+      }
+      assertThat(first().with("PATH", temp.resolve("bin").toString()).run().out())
+          .startsWith("raftctl ");
+    }
+
+    @Test
     void buildDoesNotReadStandardInput() throws Exception {
       mvn("cat >'" + calls + "'; cp '" + JAR + "' '" + launcher + ".jar'");
       first().reading("for the command\n").run().assertExit(0);

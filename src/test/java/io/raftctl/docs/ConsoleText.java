@@ -39,11 +39,17 @@ final class ConsoleText {
   }
 
   private final Path file;
+  private final StartMethod method;
   private final List<String> lines;
   private final List<Step> steps;
 
   ConsoleText(Path file) throws Exception {
+    this(file, StartMethod.LAUNCHER);
+  }
+
+  ConsoleText(Path file, StartMethod method) throws Exception {
     this.file = file;
+    this.method = method;
     lines = Files.readAllLines(file);
     steps = steps(lines);
   }
@@ -73,7 +79,13 @@ final class ConsoleText {
   static void end(Path folder, List<String> clusters) throws Exception {
     for (String name : clusters) {
       if (Files.exists(folder.resolve("raftctl-data").resolve(name))) {
-        order(folder, Launcher.PATH, "local-cluster", "stop", name).run();
+        order(
+                folder,
+                folder.resolve("dist/raftctl").toRealPath().toString(),
+                "local-cluster",
+                "stop",
+                name)
+            .run();
       }
     }
   }
@@ -107,18 +119,20 @@ final class ConsoleText {
   }
 
   private List<List<String>> run(Path folder, Duration most) throws Exception {
-    Files.createSymbolicLink(folder.resolve("dist"), BASE.resolve("dist"));
+    Path dist = method.install(folder);
     // Not the link's path: the launcher has separate AOT caches for each path of its folder.
-    StringBuilder script =
-        new StringBuilder("export PATH='" + BASE.resolve("dist") + "':\"$PATH\"\nexec 2>&1\n");
+    StringBuilder script = new StringBuilder("export PATH='" + dist + "':\"$PATH\"\nexec 2>&1\n");
     script.append("trap 'kill $(jobs -p) 2>/dev/null' EXIT\n");
     for (int i = 0; i < steps.size(); i++) {
-      script.append("echo '" + MARK + i + "'\n").append(steps.get(i).command()).append('\n');
+      script
+          .append("echo '" + MARK + i + "'\n")
+          .append(method.translate(steps.get(i).command()))
+          .append('\n');
     }
     Path shell = Files.writeString(folder.resolve("commands.sh"), script);
     ProcessRun run = order(folder, "bash", shell.toString()).run(most);
     List<List<String>> printed = new ArrayList<>();
-    for (String line : run.out().lines().toList()) {
+    for (String line : method.cleaned(run.out()).lines().toList()) {
       if (line.startsWith(MARK)) {
         printed.add(new ArrayList<>());
       } else {

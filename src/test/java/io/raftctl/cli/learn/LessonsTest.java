@@ -17,6 +17,7 @@ import io.raftctl.lab.learn.Story;
 import io.raftctl.lab.page.StoryPage;
 import io.raftctl.lab.simulation.fault.Rule;
 import io.raftctl.testing.CpuBound;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The course in a terminal, with the answers on standard input.
 @CpuBound
 class LessonsTest {
+  private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
+
   @TempDir private Path folder;
 
   static List<String> names() {
@@ -402,5 +405,43 @@ class LessonsTest {
       assertThat(text(run(List.of(), "help", word.name().toLowerCase(Locale.ROOT))))
           .contains(word.meaning());
     }
+  }
+
+  static List<String> releasedAnswers() throws IOException {
+    return Files.readAllLines(BASE.resolve("src/test/resources/released-answers.txt")).stream()
+        .filter(line -> !line.startsWith("#"))
+        .toList();
+  }
+
+  /// Teachers keep files of answers. Two lessons changed before this rule, and the manual has their
+  /// earlier files.
+  @ParameterizedTest
+  @MethodSource("releasedAnswers")
+  void answersOfAReleaseStillSolveTheirLesson(String line) {
+    String[] parts = line.split(":? ", 3);
+    Path earlier = BASE.resolve("docs/examples/lessons-" + parts[0] + "/" + parts[1] + ".raft");
+    String lesson = Files.exists(earlier) ? earlier.toString() : parts[1];
+
+    Run run = run(List.of(parts[2].split("; ")), "learn", lesson, "-o", "json");
+
+    assertThat(run.code()).as(run.err()).isEqualTo(ExitCode.DONE);
+    assertThat(run.out()).contains("\"task\":\"solved\"").doesNotContain("\"right\":false");
+  }
+
+  @Test
+  void eachLessonHasReleasedAnswers() throws IOException {
+    assertThat(releasedAnswers())
+        .extracting(line -> line.split(":? ", 3)[1])
+        .containsAll(Course.NAMES);
+  }
+
+  @Test
+  void corruptProgressDoesNotStopTheCourse() throws IOException {
+    Path file = Files.createDirectories(folder.resolve("raftctl")).resolve("lessons");
+    Files.write(file, new byte[] {(byte) 0xff, 0, '\n'});
+    assertThat(run(List.of(), "learn", "ls").code()).isEqualTo(ExitCode.DONE);
+
+    Files.writeString(file, "\n\0 done\nno-such-lesson done\n");
+    assertThat(run(List.of("quit"), "learn").out()).contains("Lesson 1 of");
   }
 }

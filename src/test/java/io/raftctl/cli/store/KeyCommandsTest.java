@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.ExitCode;
+import io.raftctl.cli.EndlessInput;
 import io.raftctl.cli.Shell;
 import io.raftctl.cli.Shell.Run;
 import io.raftctl.client.Endpoints;
@@ -405,5 +406,21 @@ class KeyCommandsTest {
       assertThat(ids).hasSizeGreaterThan(1).containsOnly(ids.getFirst());
       assertThat(run.err()).contains("raftctl outcome " + ids.getFirst());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"put endless -", "submit -"})
+  void endlessLineIsRefusedWithTheLimitOfTheNode(String line) {
+    Shell shell = new Shell(new EndlessInput("x"), store.shell.env(), folder);
+    Run run = shell.run((line + " --timeout 60s").split(" "));
+
+    assertThat(run.code()).isEqualTo(ExitCode.USAGE);
+    assertThat(run.err()).contains("larger than 1572864 bytes");
+  }
+
+  @Test
+  void emptyPasswordIsEnoughWhileAuthIsOff() throws IOException {
+    Files.writeString(folder.resolve("no-password"), "");
+    assertThat(run("put anybody 1 --user ann --password-file no-password")).isEqualTo(done("OK\n"));
   }
 }

@@ -27,8 +27,13 @@ final class InteractiveProcess implements AutoCloseable {
   /// Starts the command on a new terminal of 120 columns, which `script` of util-linux makes.
   static InteractiveProcess onTerminal(RaftctlProcess raftctl, String... arguments)
       throws IOException {
-    String command =
-        "stty cols 120 rows 40; exec " + String.join(" ", RaftctlProcess.command(arguments));
+    return inShell(
+        raftctl,
+        "stty cols 120 rows 40; exec " + String.join(" ", RaftctlProcess.command(arguments)));
+  }
+
+  /// Runs a line of the shell on a terminal.
+  static InteractiveProcess inShell(RaftctlProcess raftctl, String command) throws IOException {
     return start(raftctl, List.of("script", "-qec", command, "/dev/null"));
   }
 
