@@ -6,12 +6,12 @@ rem                       than 25, the jar looks for a newer one
 rem   RAFTCTL_JAVA_OPTS   more options for java
 setlocal DisableDelayedExpansion
 set "raftctl_jar=%~dp0raftctl.jar"
-set "raftctl_java=java"
+set "raftctl_java=java.exe"
 if exist "%JAVA_HOME%\bin\java.exe" set "raftctl_java=%JAVA_HOME%\bin\java.exe"
 if defined RAFTCTL_JAVA_HOME set "raftctl_java=%RAFTCTL_JAVA_HOME%\bin\java.exe"
 if exist "%raftctl_java%" goto found
 if defined RAFTCTL_JAVA_HOME goto no_java
-for %%j in (java.exe) do set "raftctl_java=%%~$PATH:j"
+for %%j in (java.exe) do if not "%%~$PATH:j"=="" set "raftctl_java=%%~$PATH:j"
 if not exist "%raftctl_java%" goto no_java
 
 :found
@@ -20,9 +20,8 @@ if not exist "%~dp0..\pom.xml" goto no_source
 echo raftctl: building raftctl, once ... 1>&2
 setlocal
 if defined RAFTCTL_JAVA_HOME set "JAVA_HOME=%RAFTCTL_JAVA_HOME%"
-set "raftctl_maven="
-for %%m in (mvn.cmd) do set "raftctl_maven=%%~$PATH:m"
-if not exist "%raftctl_maven%" set "raftctl_maven=%~dp0..\mvnw.cmd"
+set "raftctl_maven=%~dp0..\mvnw.cmd"
+for %%m in (mvn.cmd) do if not "%%~$PATH:m"=="" set "raftctl_maven=%%~$PATH:m"
 rem Maven must not read our standard input.
 call "%raftctl_maven%" -B -q -f "%~dp0..\pom.xml" "-Dmaven.test.skip=true" package >"%~dp0build.log" 2>&1 <nul
 endlocal

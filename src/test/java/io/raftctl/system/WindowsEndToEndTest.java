@@ -11,6 +11,7 @@ import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,20 +65,20 @@ class WindowsEndToEndTest {
     try (Writer lines = session.outputWriter()) {
       lines.append("put ready yes\n").flush();
       Await.until("the cluster runs", RUN_MAX, () -> Files.readString(out).contains("OK"));
-      assertThat(get("/")).contains("<html");
+      assertThat(get("8601/")).contains("<html");
 
       windows("put", "text", "日本 ł", "-e", "127.0.0.1:7601").run(RUN_MAX).assertExit(0);
       windows("put", "star", "*", "-e", "127.0.0.1:7601").run(RUN_MAX).assertExit(0);
-      assertThat(get("/kv/text")).isEqualTo("日本 ł");
-      assertThat(get("/kv/star")).isEqualTo("*");
+      assertThat(get("7601/kv/text")).isEqualTo("日本 ł");
+      assertThat(get("7601/kv/star")).isEqualTo("*");
     } finally {
       Await.until("the session has ended", () -> !session.isAlive());
     }
     assertThat(session.exitValue()).isZero();
   }
 
-  private static String get(String path) throws IOException {
-    try (InputStream body = URI.create("http://127.0.0.1:8601" + path).toURL().openStream()) {
+  private static String get(String portAndPath) throws IOException {
+    try (InputStream body = URI.create("http://127.0.0.1:" + portAndPath).toURL().openStream()) {
       return new String(body.readAllBytes(), UTF_8);
     }
   }
@@ -100,6 +101,6 @@ class WindowsEndToEndTest {
     ProcessRun signal =
         windows("lock", "a", "--on-lost", "signal:HUP", "--", "hostname").run(RUN_MAX);
     signal.assertExit(2);
-    assertThat(signal.err()).contains("Windows has no signals; use kill or ignore");
+    assertThat(signal.err()).contains("signals do not exist on Windows; use kill or ignore");
   }
 }

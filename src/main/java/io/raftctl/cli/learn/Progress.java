@@ -1,11 +1,10 @@
 package io.raftctl.cli.learn;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftctl.cli.learn.LessonResult.Outcome;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.learn.Course;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,7 +30,8 @@ final class Progress {
   Progress(Map<String, String> environment) {
     file = ClusterRegistry.stateFolder(environment).resolve("lessons");
     try {
-      lines.addAll(Files.readAllLines(file, UTF_8));
+      // Each byte is valid in this charset, so a corrupt line hides no others.
+      lines.addAll(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
     } catch (IOException missing) {
       // The student begins with the first lesson.
     }

@@ -37,7 +37,7 @@ record OnLost(boolean kills, @Nullable Signal signal) {
       return new OnLost(text.equals(KILL), null);
     }
     if (text.startsWith(SIGNAL) && !Signal.canBeHandled()) {
-      throw new IllegalArgumentException("Windows has no signals; use kill or ignore");
+      throw new IllegalArgumentException("signals do not exist on Windows; use kill or ignore");
     }
     if (text.startsWith(SIGNAL) && SIGNALS.contains(text.substring(SIGNAL.length()))) {
       return new OnLost(false, Signal.valueOf(text.substring(SIGNAL.length())));

@@ -6,6 +6,7 @@ import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.ScriptRunner;
 import io.raftctl.system.LocalFiles;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -59,7 +60,7 @@ public final class Prompt {
   public void run() throws IOException {
     try (Terminal terminal = terminal()) {
       LineReaderImpl reader = reader(terminal);
-      if (makePrivate(historyFile)) {
+      if (prepareHistory(historyFile)) {
         reader.setVariable(LineReader.HISTORY_FILE, historyFile);
       }
       TypedLines lines = new TypedLines(reader);
@@ -187,19 +188,33 @@ public final class Prompt {
   }
 
   /// Creates the file if it is missing, readable by its owner only, because lines may contain
-  /// private values.
+  /// private values. A corrupt file is emptied.
   ///
   /// @return false if the file is unusable; the session then keeps no history
-  private static boolean makePrivate(Path file) {
+  private static boolean prepareHistory(Path file) {
     try {
       Files.createDirectories(file.getParent());
       if (!Files.exists(file)) {
         LocalFiles.createPrivate(file).close();
       }
       LocalFiles.makePrivate(file);
-      return Files.isRegularFile(file) && Files.size(file) <= HISTORY_BYTES_MAX;
+      if (!Files.isRegularFile(file)) {
+        return false;
+      }
+      if (isCorrupt(file)) {
+        Files.write(file, new byte[0]);
+      }
+      return true;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  private static boolean isCorrupt(Path history) throws IOException {
+    try {
+      return Files.size(history) > HISTORY_BYTES_MAX || Files.readString(history).contains("\0");
+    } catch (CharacterCodingException e) {
+      return true;
     }
   }
 }
