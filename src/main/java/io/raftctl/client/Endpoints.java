@@ -6,6 +6,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
 import io.raftctl.security.ClientCredentials;
+import io.raftctl.system.UserShell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -187,7 +189,7 @@ public record Endpoints(
       return "to use the local cluster in this directory: "
           + (cluster != null && Files.exists(cluster.resolve("tls"))
               ? "cd " + cluster // Commands find its certificates there.
-              : "export " + VARIABLE + "=" + local);
+              : UserShell.setting(new TreeMap<>(Map.of(VARIABLE, local.toString()))));
     }
     return "start a node with 'raftctl node', or name one with -e HOST:PORT; 'raftctl local-cluster"
         + " ls' lists the addresses of local clusters";

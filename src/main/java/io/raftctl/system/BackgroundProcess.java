@@ -10,9 +10,11 @@ public final class BackgroundProcess {
   public static final Redirect NO_INPUT = Redirect.from(Redirect.DISCARD.file());
 
   /// Runs a command in a session of its own, so that no signal to the process group of its parent
-  /// reaches it. `timeout` and a closed terminal send such signals. macOS has no `setsid`.
+  /// reaches it. `timeout` and a closed terminal send such signals. macOS has no `setsid`, but
+  /// Perl.
   private static final String OWN_SESSION =
-      "command -v setsid >/dev/null && exec setsid \"$@\"; exec \"$@\"";
+      "command -v setsid >/dev/null && exec setsid \"$@\"; command -v perl >/dev/null && exec perl"
+          + " -MPOSIX -e 'setsid; exec { $ARGV[0] } @ARGV' \"$@\"; exec \"$@\"";
 
   private BackgroundProcess() {}
 

@@ -57,6 +57,11 @@ public final class SecondJava {
     command.addAll(Arrays.asList("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);
     if (File.separatorChar == '\\') {
+      // This Java has put ? in place of each character that the system's code page lacks.
+      if (String.join("", arguments).contains("?")) {
+        throw new IOException(
+            "an old Java cannot pass on all characters of the arguments; run the jar with " + java);
+      }
       // Java for Windows escapes no quotes by itself.
       command.subList(1, command.size()).replaceAll(SecondJava::quoted);
     }

@@ -42,6 +42,12 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
     return new UserProgram(List.of("sh", "-c", reset + script), variables, Path.of(""));
   }
 
+  /// A script that ends with exit code 127 if its program does not exist, also on Windows.
+  public static UserProgram ofTrial(String script) {
+    String code = OperatingSystem.WINDOWS.isCurrent() ? " & if errorlevel 9009 exit 127" : "";
+    return ofScript(script + code, Map.of());
+  }
+
   /// Does the slow part of the first start in the background.
   public static void prepare() {
     if (IS_LINUX) {

@@ -46,12 +46,13 @@ enum StartMethod {
         .replace("; raftctl ", " & call dist\\raftctl.cmd ");
   }
 
-  /// Removes the notes of Wine and of Java's options, and gives paths the form of Linux.
+  /// Removes the notes of Wine and of Java's options, and gives paths and hints the form of Linux.
   String cleaned(String output) {
     return this == WINE
         ? output
             .replace("\r", "")
             .replaceAll("(?m)^(wine: |NOTE: Picked up ).*\n", "")
+            .replaceAll("set \"(RAFTCTL_ENDPOINTS=.*)\"", "export $1")
             .replace("Z:", "")
             .replace('\\', '/')
         : output;

@@ -102,5 +102,16 @@ class WindowsEndToEndTest {
         windows("lock", "a", "--on-lost", "signal:HUP", "--", "hostname").run(RUN_MAX);
     signal.assertExit(2);
     assertThat(signal.err()).contains("signals do not exist on Windows; use kill or ignore");
+
+    ProcessRun packets = windows("node", "--packets").run(RUN_MAX);
+    packets.assertExit(2);
+    assertThat(packets.err()).contains("packets can be blocked only on Linux; leave out --packets");
+  }
+
+  @Test
+  void missingProgramIsReportedBeforeANodeStarts() throws Exception {
+    ProcessRun run = windows("local-cluster", "-n", "1", "--exec", "no-such-program").run(RUN_MAX);
+    run.assertExit(6);
+    assertThat(run.err()).contains("the program 'no-such-program' cannot be run");
   }
 }

@@ -133,7 +133,7 @@ record ClusterActions(
     if (state == State.SUPERVISED && action.equals("attach")) {
       throw ClusterException.usage(
           "another terminal or script runs the cluster " + cluster.name(),
-          "to use it from here: export " + cluster.variables());
+          "to use it from here: " + cluster.shellSetting());
     }
   }
 

@@ -230,6 +230,6 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
     out.println("live page: " + page);
     String kept = description.ephemeral() ? " (removed at the end)" : " (kept)";
     out.println("data and logs in " + description.directory() + kept);
-    out.println("from another shell: export " + description.variables());
+    out.println("from another shell: " + description.shellSetting());
   }
 }

@@ -17,6 +17,7 @@ import io.raftctl.server.etcd.EtcdSettings;
 import io.raftctl.service.RequestException;
 import io.raftctl.statemachine.exec.ExecSettings;
 import io.raftctl.statemachine.exec.Protocol;
+import io.raftctl.system.OperatingSystem;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -224,7 +225,7 @@ final class NodeOptions {
         faults.getValue() != null
             ? faults.<Boolean>getValue()
             : value("RAFTCTL_FAULTS", env, "no", NodeOptions::parseYes),
-        Options.isSet(packets) || value("RAFTCTL_BLOCK", env, "links", NodeOptions::parsePackets),
+        blocksPackets(env),
         value(snapshotBytes, env, "64MiB", NodeOptions::parseBytes),
         file.toString().isEmpty() ? null : directory.resolve(file),
         tls,
@@ -344,6 +345,17 @@ final class NodeOptions {
       case "no", "false", "off", "0" -> false;
       default -> throw new IllegalArgumentException("'" + text + "' is not yes or no");
     };
+  }
+
+  private boolean blocksPackets(Map<String, String> env) {
+    boolean isWanted =
+        Options.isSet(packets) || value("RAFTCTL_BLOCK", env, "links", NodeOptions::parsePackets);
+    if (isWanted && !OperatingSystem.LINUX.isCurrent()) {
+      throw ClusterException.usage(
+          "packets can be blocked only on Linux",
+          "leave out --packets; 'block' then drops messages inside the node");
+    }
+    return isWanted;
   }
 
   private static boolean parsePackets(String text) {

@@ -9,7 +9,6 @@ import io.raftctl.system.UserProgram;
 import io.raftctl.system.Watchdog;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Checks that the program for the state machine can be run, before any node starts. A node would
@@ -28,7 +27,7 @@ final class ProgramTrial {
   static void require(String command, Path directory) {
     try {
       Process shell =
-          UserProgram.ofScript(command, Map.of())
+          UserProgram.ofTrial(command)
               .builder()
               .directory(directory.toFile())
               .redirectInput(BackgroundProcess.NO_INPUT)
@@ -41,7 +40,11 @@ final class ProgramTrial {
       } else if (shell.exitValue() == NOT_FOUND || shell.exitValue() == NOT_EXECUTABLE) {
         // The shell complains last. It may be silent, as with 2>/dev/null.
         String reason =
-            shell.inputReader(UTF_8).lines().reduce("exit code " + shell.exitValue(), (_, l) -> l);
+            shell
+                .inputReader(UTF_8)
+                .lines()
+                .filter(line -> !line.isBlank())
+                .reduce("exit code " + shell.exitValue(), (_, l) -> l);
         throw ClusterException.local(
             "the program '" + command + "' cannot be run: " + reason,
             "give another --exec; a relative path starts at " + directory);

@@ -1,6 +1,7 @@
 package io.raftctl.lab.script;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.system.OperatingSystem;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,16 +10,22 @@ import java.util.List;
 /// or patterns.
 final class CommandWords {
   private final String line;
+  private final boolean hasWindowsPaths;
   private final List<String> words = new ArrayList<>();
   private int position;
 
-  private CommandWords(String line) {
+  private CommandWords(String line, boolean hasWindowsPaths) {
+    this.hasWindowsPaths = hasWindowsPaths;
     this.line = line;
   }
 
   /// The words of the line; none if it is empty or a comment.
   static List<String> of(String line) {
-    CommandWords words = new CommandWords(line);
+    return of(line, OperatingSystem.WINDOWS.isCurrent());
+  }
+
+  static List<String> of(String line, boolean hasWindowsPaths) {
+    CommandWords words = new CommandWords(line, hasWindowsPaths);
     words.readAll();
     return List.copyOf(words.words);
   }
@@ -42,11 +49,18 @@ final class CommandWords {
       switch (c) {
         case '\'' -> singleQuoted(word);
         case '"' -> doubleQuoted(word);
-        case '\\' -> word.append(escaped());
+        case '\\' -> word.append(isInPath() ? c : escaped());
         default -> word.append(c);
       }
     }
     return word.toString();
+  }
+
+  /// Whether the backslash before the position stands for itself. On Windows it separates folders,
+  /// so there it protects only quotes and spaces.
+  private boolean isInPath() {
+    return hasWindowsPaths
+        && (position == line.length() || "'\" ".indexOf(line.charAt(position)) < 0);
   }
 
   private void singleQuoted(StringBuilder word) {

@@ -5,7 +5,6 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.RequestException;
-import io.raftctl.system.OperatingSystem;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -275,12 +274,7 @@ public final class PacketFilter {
   }
 
   private static RequestException missing() {
-    if (!OperatingSystem.LINUX.isCurrent()) {
-      return new RequestException(
-          ErrorCode.UNAVAILABLE,
-          "packets can be blocked only on Linux",
-          "start the node without --packets; 'block' then drops messages inside the node");
-    }
+
     return new RequestException(
         ErrorCode.UNAVAILABLE,
         "packets cannot be blocked: neither nft nor iptables is installed",

@@ -2,13 +2,18 @@ package io.raftctl.lab.repl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftctl.client.Endpoints;
 import io.raftctl.system.ProcessTable;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +80,13 @@ class DemoEndToEndTest {
 
   @Test
   void secondTerminalReadsAndBreaksTheClusterOfItsFolderButDoesNotWrite() throws Exception {
+    // The commands below try the default address, where the developer's own node may run.
+    try (ServerSocket _ =
+        new ServerSocket(Endpoints.DEFAULT.port(), 1, InetAddress.getLoopbackAddress())) {
+      // The port is free.
+    } catch (BindException e) {
+      Assumptions.abort("a program uses the default port");
+    }
     try (InteractiveProcess first =
         InteractiveProcess.onTerminal(raftctl, "local-cluster", "-n", "1")) {
       enter(first, "put k shown", "OK");

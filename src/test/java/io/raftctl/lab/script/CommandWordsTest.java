@@ -42,4 +42,10 @@ class CommandWordsTest {
   void variablesAreNotExpanded() throws Exception {
     assertThat(CommandWords.of("put $HOME *")).containsExactly("put", "$HOME", "*");
   }
+
+  @Test
+  void backslashesOfAPathStayOnWindows() {
+    assertThat(CommandWords.of("save C:\\pages\\a.html \\\\host\\b two\\ words", true))
+        .containsExactly("save", "C:\\pages\\a.html", "\\\\host\\b", "two words");
+  }
 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -83,18 +84,13 @@ public final class ClusterCertificates {
         "--tls-key=" + file(node, "key"));
   }
 
-  /// The variables with which a shell uses the client's certificate; empty for plain text.
-  String variables() {
-    return exist()
-        ? " RAFTCTL_TLS_CA=%s RAFTCTL_TLS_CERT=%s RAFTCTL_TLS_KEY=%s"
-            .formatted(
-                quoted(authority()), quoted(file(CLIENT, "crt")), quoted(file(CLIENT, "key")))
-        : "";
-  }
-
-  private static String quoted(Path file) {
-    String path = file.toAbsolutePath().toString();
-    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+  /// Adds the variables with which a shell uses the client's certificate; none for plain text.
+  void addVariables(Map<String, String> variables) {
+    if (exist()) {
+      variables.put("RAFTCTL_TLS_CA", authority().toAbsolutePath().toString());
+      variables.put("RAFTCTL_TLS_CERT", file(CLIENT, "crt").toAbsolutePath().toString());
+      variables.put("RAFTCTL_TLS_KEY", file(CLIENT, "key").toAbsolutePath().toString());
+    }
   }
 
   /// The identity of the cluster's client; null if the cluster uses plain text.

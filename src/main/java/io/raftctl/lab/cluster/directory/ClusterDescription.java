@@ -1,12 +1,15 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.system.ProcessIdentity;
+import io.raftctl.system.UserShell;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -104,9 +107,12 @@ public record ClusterDescription(
     return (new ClusterCertificates(directory).exist() ? "https://" : "http://") + http;
   }
 
-  /// The variables with which a shell uses the cluster, as `export` takes them.
-  public String variables() {
-    return "RAFTCTL_ENDPOINTS=" + endpoints() + new ClusterCertificates(directory).variables();
+  /// The command after which a shell uses the cluster.
+  public String shellSetting() {
+    SequencedMap<String, String> variables = new LinkedHashMap<>();
+    variables.put("RAFTCTL_ENDPOINTS", endpoints());
+    new ClusterCertificates(directory).addVariables(variables);
+    return UserShell.setting(variables);
   }
 
   /// Whether the members have ever changed.
