@@ -27,16 +27,18 @@ class TextInputTest {
   @Test
   void encodingsAreConverted() throws IOException {
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      assertThat(TextInput.read(saved("\uFEFF" + TEXT, charset))).as("%s", charset).isEqualTo(TEXT);
+      assertThat(TextInput.read(saved("\uFEFF" + TEXT, charset), "input"))
+          .as("%s", charset)
+          .isEqualTo(TEXT);
     }
-    assertThat(TextInput.read(saved(TEXT, UTF_8))).isEqualTo(TEXT);
+    assertThat(TextInput.read(saved(TEXT, UTF_8), "input")).isEqualTo(TEXT);
   }
 
   @Test
   void fileAndStreamAreReadAlike(@TempDir Path folder) throws IOException {
     Path file = Files.write(folder.resolve("script"), ("\uFEFF" + TEXT).getBytes(UTF_16LE));
 
-    assertThat(TextInput.read(file)).isEqualTo(TEXT);
+    assertThat(TextInput.readRecording(file, "script")).isEqualTo(TEXT);
   }
 
   @Test
@@ -63,7 +65,7 @@ class TextInputTest {
 
   @Test
   void textThatIsNotUtf8IsReported() {
-    assertThatThrownBy(() -> TextInput.read(saved("straße", ISO_8859_1)))
+    assertThatThrownBy(() -> TextInput.read(saved("straße", ISO_8859_1), "input"))
         .isInstanceOf(CharacterCodingException.class);
     assertThatThrownBy(() -> TextInput.lines(saved("straße", ISO_8859_1)).readLine())
         .isInstanceOf(CharacterCodingException.class);
