@@ -60,18 +60,6 @@ final class Completions {
         local COMP_CWORD=${#joined[@]}
       """;
 
-  /// Leaves the words after `--` to bash itself, for the commands `%s`, which run a program.
-  private static final String BASH_PROGRAM =
-      """
-        if [[ ${COMP_WORDS[1]} =~ ^(%s)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
-          COMPREPLY=()
-          [[ ${COMP_WORDS[COMP_CWORD - 1]} != -- ]] ||
-            COMPREPLY=($(compgen -c -- "${COMP_WORDS[COMP_CWORD]}"))
-          type compopt &>/dev/null && compopt -o default
-          return 0
-        fi
-      """;
-
   /// The values that a shell offers for an argument. Keys and nodes come from the cluster.
   private enum Values {
     FILES,
@@ -107,6 +95,20 @@ final class Completions {
     };
   }
 
+  /// Leaves the words after `--` to bash itself, for the commands that run a program.
+  private static String bashProgram(List<String> commands) {
+    return """
+      if [[ ${COMP_WORDS[1]} =~ ^(%s)$ && " ${COMP_WORDS[*]:0:COMP_CWORD} " == *' -- '* ]]; then
+        COMPREPLY=()
+        [[ ${COMP_WORDS[COMP_CWORD - 1]} != -- ]] ||
+          COMPREPLY=($(compgen -c -- "${COMP_WORDS[COMP_CWORD]}"))
+        type compopt &>/dev/null && compopt -o default
+        return 0
+      fi
+    """
+        .formatted(String.join("|", commands));
+  }
+
   private static boolean runsProgram(CommandSpec command) {
     return command.positionalParameters().stream().anyMatch(it -> Values.of(it) == Values.PROGRAM);
   }
@@ -122,9 +124,7 @@ final class Completions {
     }
     // picocli quotes the call of a function, but its output has several words.
     return AutoComplete.bash("raftctl", new CommandLine(root))
-            .replace(
-                BASH_START,
-                BASH_START + BASH_JOIN_WORDS + BASH_PROGRAM.formatted(String.join("|", running)))
+            .replace(BASH_START, BASH_START + BASH_JOIN_WORDS + bashProgram(running))
             .replaceAll("\"(\\$\\(_raftctl_[a-z]+\\))\"", "$1")
         + """
 

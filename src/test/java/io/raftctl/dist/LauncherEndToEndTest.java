@@ -108,9 +108,9 @@ class LauncherEndToEndTest extends InstalledLauncher {
 
     @Test
     void exhaustedMemoryIsReported() throws Exception {
-      Path page = Files.writeString(temp.resolve("page"), "a".repeat(40_000_000));
+      Path story = Files.writeString(temp.resolve("story"), "a".repeat(15_000_000));
       ProcessRun run =
-          raftctl("explain", "--from", page.toString()).with("RAFTCTL_JAVA_OPTS", "-Xmx16m").run();
+          raftctl("scenario", "run", story.toString()).with("RAFTCTL_JAVA_OPTS", "-Xmx16m").run();
       run.assertExit(137);
       assertThat(run.out()).isEmpty();
       assertThat(run.err()).contains("\nraftctl: out of memory: ");
@@ -499,6 +499,24 @@ class LauncherEndToEndTest extends InstalledLauncher {
   /// Runs the jar without the launcher.
   @Nested
   class TheJarItself {
+    @Test
+    void exhaustedMemoryEndsTheJarAsItEndsTheLauncher() throws Exception {
+      Files.writeString(temp.resolve("story"), "a".repeat(15_000_000));
+      Order order =
+          Order.of(
+              temp,
+              JAVA_25 + "/bin/java",
+              "-Xmx16m",
+              "-jar",
+              JAR.toString(),
+              "scenario",
+              "run",
+              "story");
+      ProcessRun run = inCleanEnvironment(order).run();
+      run.assertExit(137);
+      assertThat(run.err()).startsWith("raftctl: out of memory: ").hasLineCount(1);
+    }
+
     @Test
     void jarRunsWithoutTheLauncher() throws Exception {
       Order order = Order.of(temp, JAVA_25 + "/bin/java", "-jar", JAR.toString(), "--version");

@@ -20,7 +20,6 @@ import org.assertj.core.api.SoftAssertions;
 /// off. In a block that begins with `console exact`, numbers must be the same. A block that begins
 /// with `console needs PROGRAM` runs only if that program is installed.
 final class ConsoleText {
-  private static final Path BASE = Path.of(System.getProperty("raftctl.basedir"));
 
   /// The second digit of local clusters' ports: 0 in the text, 1 or 2 in a build.
   private static final char BLOCK =

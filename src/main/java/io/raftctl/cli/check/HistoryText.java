@@ -37,7 +37,7 @@ final class HistoryText {
       if (Files.size(path) > BYTES_MAX) {
         throw ClusterException.local(name + " is larger than 2 GB", "split it by keys");
       }
-      String text = TextInput.readRecording(path, name);
+      String text = TextInput.read(path);
       if (text.indexOf('\0') >= 0) {
         throw binary(
             path, name, " is binary, or UTF-16 without a byte-order mark", "save it as UTF-8");

@@ -7,6 +7,7 @@ import io.raftctl.lab.page.RecordedPage;
 import io.raftctl.node.events.Event;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,14 +18,23 @@ final class Recording {
       "give a page of 'scenario run --page', 'simulate --page' or 'torture --report', or one that"
           + " 'save' wrote at the prompt of a local cluster";
 
+  /// Decoding needs the bytes, twice as much for the characters, and the string.
+  private static final int COPIES = 4;
+
   private Recording() {}
 
   /// @return at least one event
   /// @throws ClusterException if the file is not such a page
   static List<Event> read(Path directory, String name) {
     try {
-      List<Event> events =
-          RecordedPage.events(TextInput.readRecording(directory.resolve(name), name));
+      Path file = directory.resolve(name);
+      long bytesMax = Runtime.getRuntime().maxMemory() / COPIES;
+      if (Files.size(file) > bytesMax) {
+        throw ClusterException.local(
+            "%s is larger than %d MiB, the limit for this heap".formatted(name, bytesMax >> 20),
+            "give Java more memory, as with RAFTCTL_JAVA_OPTS=-Xmx8g");
+      }
+      List<Event> events = RecordedPage.events(TextInput.read(file));
       if (events.isEmpty()) {
         throw ClusterException.usage(name + " is a recording without events", HINT);
       }

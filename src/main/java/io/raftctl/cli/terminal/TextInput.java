@@ -39,9 +39,6 @@ public final class TextInput extends InputStream {
   /// value in Base64 fits.
   private static final int TEXT_BYTES_MAX = 16 << 20;
 
-  /// Decoding needs the bytes, twice as much for the characters, and the string.
-  private static final int RECORDING_COPIES = 4;
-
   private final InputStream in;
   private @Nullable InputStream text;
 
@@ -73,17 +70,10 @@ public final class TextInput extends InputStream {
     return decode(new ByteArrayInputStream(bytes));
   }
 
-  /// The whole text of a recorded run, which only the memory limits.
+  /// The whole text of a file of any size. The caller has checked the size.
   ///
   /// @throws CharacterCodingException if it is not UTF-8
-  /// @throws ClusterException if it cannot fit into the heap
-  public static String readRecording(Path file, String name) throws IOException {
-    long bytesMax = Runtime.getRuntime().maxMemory() / RECORDING_COPIES;
-    if (Files.size(file) > bytesMax) {
-      throw ClusterException.local(
-          "%s is larger than %d MiB, the limit for this heap".formatted(name, bytesMax >> 20),
-          "give Java more memory, as with RAFTCTL_JAVA_OPTS=-Xmx8g");
-    }
+  public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return decode(in);
     }

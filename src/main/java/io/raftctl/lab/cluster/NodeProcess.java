@@ -291,7 +291,9 @@ public final class NodeProcess {
     // A frozen process cannot detect the end of its parent, so a guard does.
     now.guard = detached ? null : guard(now.identity);
     now.paused = Signal.STOP.sendTo(now.identity);
-    notePause(now.paused);
+    if (now.paused && ProcessTable.isStopped(now.identity.pid()).isEmpty()) {
+      notePause(true);
+    }
     // The process sends nothing once the signal has taken effect.
     var _ = Polling.untilOrFail(KILL_TIMEOUT, () -> state(now) != State.RUNNING);
     if (now.exit.isDone()) {

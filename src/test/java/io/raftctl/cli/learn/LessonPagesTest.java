@@ -56,7 +56,7 @@ class LessonPagesTest {
 
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(run.err()).isEmpty();
-    assertThat(opened()).hasParent(folder.resolve(".local/state/raftctl/pages"));
+    assertThat(opened()).hasParent(folder.resolve("raftctl-pages"));
     // With the rule, node 2 loses this election.
     assertThat(run("explain", "node", "2", "--from", opened().toString()).out())
         .startsWith("Node 2: leader");

@@ -90,8 +90,14 @@ class WriteCommandTest {
     assertThat(shell.reading("v").run("cas", "k", "-", "-"))
         .isEqualTo(
             usage("only one value can be standard input; write -- before a value that is a dash"));
-    assertThat(shell.reading("v".repeat(CommandSize.BYTES_MAX + 1)).run("put", "k", "-"))
-        .isEqualTo(usage("standard input is too large for a value; split it"));
+    assertThat(
+            shell
+                .reading("v".repeat(CommandSize.BYTES_MAX + 1))
+                .run("put", "k", "-", "-e", "127.0.0.1:1", "--timeout", "100ms"))
+        .isEqualTo(
+            usage(
+                "the command is larger than 10485760 bytes (10 MiB); split it into smaller"
+                    + " commands"));
     byte[] bytes = {'a', (byte) 0xff, 'b'};
     assertThat(
             new Shell(new ByteArrayInputStream(bytes), Map.of(), Path.of("/")).run("put", "k", "-"))

@@ -38,7 +38,7 @@ class TextInputTest {
   void fileAndStreamAreReadAlike(@TempDir Path folder) throws IOException {
     Path file = Files.write(folder.resolve("script"), ("\uFEFF" + TEXT).getBytes(UTF_16LE));
 
-    assertThat(TextInput.readRecording(file, "script")).isEqualTo(TEXT);
+    assertThat(TextInput.read(file)).isEqualTo(TEXT);
   }
 
   @Test

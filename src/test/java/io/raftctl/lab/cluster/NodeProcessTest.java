@@ -192,15 +192,15 @@ class NodeProcessTest {
       assertThat(process).isNotNull();
       assertThat(processGroup(process.pid())).isEqualTo(process.pid());
 
-      ProcessHandle guard = guardOf(process);
+      ProcessHandle guard = guard();
       Await.until("the guard leaves", () -> processGroup(guard.pid()) == guard.pid());
     }
   }
 
-  private static ProcessHandle guardOf(ProcessIdentity process) {
+  private static ProcessHandle guard() {
     return ProcessHandle.current()
         .children()
-        .filter(it -> it.info().commandLine().orElse("").endsWith(" sh " + process.pid()))
+        .filter(it -> it.info().commandLine().orElse("").contains("raftctl-watchdog"))
         .findFirst()
         .orElseThrow();
   }
@@ -212,9 +212,7 @@ class NodeProcessTest {
     try (LocalCluster cluster = start(false)) {
       NodeProcess node = cluster.nodes().getFirst();
       assertThat(node.pause()).isTrue();
-      ProcessIdentity process = node.description().process();
-      assertThat(process).isNotNull();
-      Path status = Path.of("/proc/" + guardOf(process).pid() + "/status");
+      Path status = Path.of("/proc/" + guard().pid() + "/status");
       long signals = 1L << (1 - 1) | 1L << (2 - 1) | 1L << (15 - 1); // HUP, INT and TERM.
       Await.until("the guard ignores them", () -> (ignored(status) & signals) == signals);
     }
