@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// The access token or the user of a client: `--token-file`, or `--user` and `--password-file`, or
@@ -67,21 +66,19 @@ public final class IdentityOptions {
           name.isEmpty() ? "--password-file needs --user" : "--user needs --password-file",
           "give both, or set RAFTCTL_USER and RAFTCTL_PASSWORD_FILE");
     } else if (!name.isEmpty()) {
-      Supplier<String> password = password(console, ofPassword);
-      UserLogin login = new UserLogin(cluster, name, password, timeout);
-      Supplier<@Nullable String> token =
-          password.get().isEmpty() ? () -> withoutPassword(login, ofPassword) : login::token;
-      return new ClientCredentials(cluster.credentials().identity(), token, login::renew);
+      UserLogin login = logIn(cluster, name, password(console, ofPassword), ofPassword, timeout);
+      return new ClientCredentials(cluster.credentials().identity(), login::token, login::renew);
     }
     return cluster.credentials();
   }
 
   /// An empty password is enough while Auth is off. Otherwise the error names the real mistake.
-  private static @Nullable String withoutPassword(UserLogin login, String file) {
+  private static UserLogin logIn(
+      Endpoints cluster, String user, Supplier<String> password, String file, Duration timeout) {
     try {
-      return login.token();
+      return new UserLogin(cluster, user, password, timeout);
     } catch (ClusterException e) {
-      if (!e.is(ErrorCode.DENIED)) {
+      if (!e.is(ErrorCode.DENIED) || !password.get().isEmpty()) {
         throw e;
       }
       throw ClusterException.usage(

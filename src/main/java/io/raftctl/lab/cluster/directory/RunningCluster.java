@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 /// @param description the content of `cluster.json`, even if the directory was moved; if it was
 ///   deleted, a description of the running nodes
 /// @param startedIn the path of the directory when the nodes were started
-/// @param registry the registry that the nodes' environment names
+/// @param registry the registry that the nodes' environment names; the default one if the system
+///   does not show it
 public record RunningCluster(
     ClusterDescription description, Path startedIn, ClusterRegistry registry) {
   /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
@@ -52,8 +53,7 @@ public record RunningCluster(
 
   private static RunningCluster of(List<FoundNode> nodes) {
     FoundNode any = nodes.getFirst();
-    Map<String, String> shown = ProcessTable.environment(any.process());
-    Map<String, String> environment = shown.isEmpty() ? System.getenv() : shown;
+    Map<String, String> environment = ProcessTable.environment(any.process());
     String firstName = CLUSTER.matcher(any.cluster()).replaceFirst("$1");
     // The working directory stays correct if the directory is renamed.
     ClusterDescription description =
@@ -62,7 +62,7 @@ public record RunningCluster(
                 () ->
                     ProcessTable.workingDirectory(any.process())
                         .flatMap(place -> read(place, any.cluster())))
-            .orElseGet(() -> describe(nodes, shown.getOrDefault(NAME_VARIABLE, firstName)));
+            .orElseGet(() -> describe(nodes, environment.getOrDefault(NAME_VARIABLE, firstName)));
     return new RunningCluster(description, any.startedIn(), ClusterRegistry.ofUser(environment));
   }
 
