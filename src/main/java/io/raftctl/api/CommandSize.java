@@ -18,6 +18,12 @@ public final class CommandSize {
 
   private CommandSize() {}
 
+  /// The largest command of a node with this `--max-request-bytes`. A value below the default
+  /// limits only etcd's clients.
+  public static int limit(int maxRequestBytes) {
+    return Math.max(maxRequestBytes, DEFAULT_BYTES_MAX);
+  }
+
   /// The additional time that a client gives a large command on a new connection. TCP starts
   /// slowly: each doubling of the size takes a round trip to the leader, and another one from there
   /// to a follower. Another try would not help, because it begins with a new connection again.

@@ -9,6 +9,7 @@ import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.api.Problem;
 import io.raftctl.api.RequestId;
+import io.raftctl.api.status.NodeReport;
 import io.raftctl.client.Outcome.Done;
 import io.raftctl.client.Outcome.RequestStatus;
 import io.raftctl.client.logic.LeaderSearch;
@@ -93,26 +94,22 @@ public final class ClusterClient {
     return submit(command.length, "commandBase64", Base64.getEncoder().encodeToString(command));
   }
 
-  /// The refusal of a command that is too large for every node. Nodes have different limits, and
-  /// name theirs if they get such a command.
+  /// The refusal of a command that is too large for every node. It names the leader's limit, or the
+  /// highest possible one if there is no leader.
   public Problem tooLarge() {
-    byte[] oversized = new byte[CommandSize.BYTES_MAX + 1];
-    Outcome asked =
-        send(oversized.length, "commandBase64", Base64.getEncoder().encodeToString(oversized));
-    return asked instanceof Outcome.NotApplied refused
-            && refused.problem().code() == ErrorCode.TOO_LARGE
-        ? refused.problem()
-        : Problem.tooLarge(CommandSize.BYTES_MAX);
+    try {
+      NodeReport leader = callLeader(Kind.READ, deadline(), NodeClient::status);
+      return Problem.tooLarge(leader.details().commandBytesMax());
+    } catch (ClusterException e) {
+      return Problem.tooLarge(CommandSize.BYTES_MAX);
+    }
   }
 
   private Outcome submit(int bytes, String field, String command) {
     if (bytes > CommandSize.BYTES_MAX) {
       return new Outcome.NotApplied(RequestId.NONE, tooLarge());
     }
-    return send(bytes, field, command);
-  }
 
-  private Outcome send(int bytes, String field, String command) {
     Deadline deadline = deadline();
     for (int renewals = 0; ; renewals++) {
       ClientSession mine = Objects.requireNonNull(session.get());

@@ -2,6 +2,7 @@ package io.raftctl.server;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.NodeLog;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
@@ -191,7 +192,8 @@ public final class NodeServer implements AutoCloseable {
             store,
             () -> attributes,
             ClientCredentials.of(settings.outgoing())
-                .withToken(() -> node.access().users().nodeToken()));
+                .withToken(() -> node.access().users().nodeToken()),
+            CommandSize.limit(settings.etcd().requestBytesMax()));
 
     PeerAdmin admin = new PeerAdmin(served, io);
     taken.push(admin::close);

@@ -111,7 +111,7 @@ public record Admission(
 
   /// The largest command of any entrance.
   public int commandBytesMax() {
-    return Math.max(requestBytesMax, CommandSize.DEFAULT_BYTES_MAX);
+    return CommandSize.limit(requestBytesMax);
   }
 
   private static void checkKeys(Caller caller, Request request) {

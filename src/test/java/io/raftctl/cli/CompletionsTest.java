@@ -1,6 +1,7 @@
 package io.raftctl.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.raftctl.testing.GeneratedFile;
 import io.raftctl.testing.ProcessRun.Order;
@@ -86,5 +87,44 @@ class CompletionsTest {
             .formatted(typed);
     Order bash = Order.of(folder, "bash", "-c", script, FOLDER.resolve("raftctl.bash").toString());
     assertThat(bash.run().out().strip()).isEqualTo(offered);
+  }
+
+  /// Types the line and Tab into an interactive shell, which then prints the completed line.
+  @ParameterizedTest
+  @CsvSource({
+    "'learn spl', 'learn split-votes'",
+    "'test-raft -- python3 my', 'test-raft -- python3 my.py'"
+  })
+  void zshCompletesLessonsAndTheArgumentsOfAProgram(
+      String typed, String completed, @TempDir Path folder) throws Exception {
+    assumeThat(Path.of("/usr/bin/zsh")).as("zsh is installed").exists();
+    Files.createFile(folder.resolve("my.py"));
+    String script =
+        """
+        zmodload zsh/zpty && zpty shell zsh -f -i
+        zpty -w shell "fpath=(${(q)1} \\$fpath); autoload compinit; compinit -u -D"
+        zpty -w shell 'raftctl() { echo "$*" >completed; exit }'
+        zpty -w shell "raftctl $2"$'\\t'
+        zpty -r shell >/dev/null
+        """;
+    Order.of(folder, "zsh", "-fc", script, "zsh", FOLDER.toAbsolutePath().toString(), typed)
+        .with("TERM", "xterm")
+        .run();
+    assertThat(folder.resolve("completed")).hasContent(completed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'learn spl', split-votes", "'test-raft -- python3 my', my.py"})
+  void fishCompletesLessonsAndTheArgumentsOfAProgram(
+      String typed, String offered, @TempDir Path folder) throws Exception {
+    assumeThat(Path.of("/usr/bin/fish")).as("fish is installed").exists();
+    Files.createFile(folder.resolve("my.py"));
+    String script =
+        "function raftctl; end; source $argv[1]; complete -C \"raftctl $argv[2]\" | cut -f1";
+    String file = FOLDER.resolve("raftctl.fish").toAbsolutePath().toString();
+    Order fish =
+        Order.of(folder, "fish", "--no-config", "-c", script, file, typed)
+            .with("HOME", folder.toString());
+    assertThat(fish.run().out().lines()).containsExactly(offered);
   }
 }

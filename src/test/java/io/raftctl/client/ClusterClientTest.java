@@ -80,16 +80,17 @@ class ClusterClientTest {
     }
   }
 
-  /// No node takes such a command, so it is certainly not applied, even if the leader does not
-  /// answer.
+  /// A command that was not sent is certainly not applied, even if the leader does not answer.
   @Test
-  void tooLargeCommandIsNotApplied() throws Exception {
+  void tooLargeCommandIsNotSent() throws Exception {
     try (ScriptedNode leader = ScriptedNode.leader(_ -> new Reply.Silence())) {
       ClusterClient client = client(Duration.ofSeconds(1), leader.endpoint());
       String command = "put k " + "ä".repeat(CommandSize.BYTES_MAX / 2);
       assertThat(client.submit(command))
           .isEqualTo(
-              new Outcome.NotApplied(RequestId.NONE, Problem.tooLarge(CommandSize.BYTES_MAX)));
+              new Outcome.NotApplied(
+                  RequestId.NONE, Problem.tooLarge(CommandSize.DEFAULT_BYTES_MAX)));
+      assertThat(leader.count(SUBMIT)).isZero();
     }
   }
 

@@ -14,6 +14,7 @@ import java.io.Writer;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -113,5 +114,20 @@ class WindowsEndToEndTest {
     ProcessRun run = windows("local-cluster", "-n", "1", "--exec", "no-such-program").run(RUN_MAX);
     run.assertExit(6);
     assertThat(run.err()).contains("the program 'no-such-program' cannot be run");
+  }
+
+  /// Wine stores an ACL as the permissions of the file.
+  @Test
+  void privateKeyGetsAnAclForItsOwner() throws Exception {
+    windows("cert", "init").run(RUN_MAX).assertExit(0);
+
+    try (Stream<Path> keys = Files.find(folder, 3, (file, _) -> file.toString().endsWith(".key"))) {
+      assertThat(keys)
+          .isNotEmpty()
+          .allSatisfy(
+              key ->
+                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                      .endsWith("------"));
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.raftctl.api.status;
 
 import com.grack.nanojson.JsonArray;
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.Json;
 import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
@@ -55,6 +56,7 @@ public record NodeReport(
   /// @param undropped the nodes whose packets still pass, although this node is blocked
   /// @param droppedByFault the number of messages that were dropped at a cut link
   /// @param name the name that clients of etcd see
+  /// @param commandBytesMax the size of the largest command that the node accepts
   public record Details(
       String cluster,
       String address,
@@ -71,7 +73,8 @@ public record NodeReport(
       long droppedByFault,
       SortedMap<String, Long> roundTripMicros,
       String name,
-      List<String> clientUrls) {
+      List<String> clientUrls,
+      int commandBytesMax) {
     /// For a report without details, such as that of a simulated node.
     public static final Details NONE = of(new JsonObject());
 
@@ -99,7 +102,8 @@ public record NodeReport(
           json.getLong("droppedByFault"),
           roundTrips,
           json.getString("name", ""),
-          Json.texts(json, "clientUrls"));
+          Json.texts(json, "clientUrls"),
+          json.getInt("maxRequestBytes", CommandSize.DEFAULT_BYTES_MAX));
     }
   }
 
@@ -157,6 +161,8 @@ public record NodeReport(
     putIf(!roundTrips.isEmpty(), "roundTripMicros", roundTrips, json);
     putIf(!details.name.isEmpty(), "name", details.name, json);
     putIfAny("clientUrls", details.clientUrls, json);
+    int bytesMax = details.commandBytesMax;
+    putIf(bytesMax != CommandSize.DEFAULT_BYTES_MAX, "maxRequestBytes", bytesMax, json);
     return json;
   }
 

@@ -27,7 +27,7 @@ public final class ClientOptions {
   private final OptionSpec timeout;
   private final TlsOptions tls;
   private final IdentityOptions token;
-  private boolean onlyReads;
+  private final boolean onlyReads;
 
   public ClientOptions(Syntax syntax) {
     this(syntax, TIMEOUT, "the command");
@@ -50,6 +50,16 @@ public final class ClientOptions {
             "Time limit of " + limited + " (default: " + standard.toSeconds() + "s).");
     tls = new TlsOptions(syntax);
     token = new IdentityOptions(syntax);
+    onlyReads = false;
+  }
+
+  private ClientOptions(ClientOptions options, boolean onlyReads) {
+    standard = options.standard;
+    endpoints = options.endpoints;
+    timeout = options.timeout;
+    tls = options.tls;
+    token = options.token;
+    this.onlyReads = onlyReads;
   }
 
   /// For a command that runs until it is stopped. The time limit applies to each of its requests.
@@ -57,11 +67,10 @@ public final class ClientOptions {
     return new ClientOptions(syntax, TIMEOUT, "each request");
   }
 
-  /// Declares that the command only reads. At a terminal, it then uses the local cluster of this
-  /// folder if no endpoint is given and the default one does not answer.
+  /// The same options for a command that only reads. At a terminal, it uses the local cluster of
+  /// this folder if no endpoint is given and the default one does not answer.
   public ClientOptions forReading() {
-    onlyReads = true;
-    return this;
+    return new ClientOptions(this, true);
   }
 
   /// @throws IOException if the local cluster's file cannot be read

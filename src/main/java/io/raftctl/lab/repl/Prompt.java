@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.lab.script.Interpreter;
 import io.raftctl.lab.script.ScriptRunner;
-import io.raftctl.system.LocalFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,10 +32,6 @@ public final class Prompt {
   private static final Logger JLINE = Logger.getLogger("org.jline");
 
   private static final int HISTORY_LINES = 5000;
-
-  /// A larger history is corrupt, and would delay the prompt.
-  private static final long HISTORY_BYTES_MAX = 64 << 20;
-
   private static final int COLUMNS = 80;
   private static final int ROWS = 24;
 
@@ -60,7 +53,7 @@ public final class Prompt {
   public void run() throws IOException {
     try (Terminal terminal = terminal()) {
       LineReaderImpl reader = reader(terminal);
-      if (prepareHistory(historyFile)) {
+      if (HistoryFile.prepare(historyFile)) {
         reader.setVariable(LineReader.HISTORY_FILE, historyFile);
       }
       TypedLines lines = new TypedLines(reader);
@@ -185,36 +178,5 @@ public final class Prompt {
       terminal.setSize(new Size(COLUMNS, ROWS)); // Some shells in containers report no size.
     }
     return terminal;
-  }
-
-  /// Creates the file if it is missing, readable by its owner only, because lines may contain
-  /// private values. A corrupt file is emptied.
-  ///
-  /// @return false if the file is unusable; the session then keeps no history
-  private static boolean prepareHistory(Path file) {
-    try {
-      Files.createDirectories(file.getParent());
-      if (!Files.exists(file)) {
-        LocalFiles.createPrivate(file).close();
-      }
-      LocalFiles.makePrivate(file);
-      if (!Files.isRegularFile(file)) {
-        return false;
-      }
-      if (isCorrupt(file)) {
-        Files.write(file, new byte[0]);
-      }
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private static boolean isCorrupt(Path history) throws IOException {
-    try {
-      return Files.size(history) > HISTORY_BYTES_MAX || Files.readString(history).contains("\0");
-    } catch (CharacterCodingException e) {
-      return true;
-    }
   }
 }

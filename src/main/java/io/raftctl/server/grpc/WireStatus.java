@@ -1,6 +1,7 @@
 package io.raftctl.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.proto.v1.StatusReply;
 import io.raftctl.raft.role.NodeRole;
@@ -54,6 +55,7 @@ final class WireStatus {
         .putAllRoundTripMicros(details.roundTripMicros())
         .setName(details.name())
         .addAllClientUrls(details.clientUrls())
+        .setMaxRequestBytes(details.commandBytesMax())
         .build();
   }
 
@@ -85,6 +87,7 @@ final class WireStatus {
             reply.getDroppedByFault(),
             new TreeMap<>(reply.getRoundTripMicrosMap()),
             reply.getName(),
-            reply.getClientUrlsList()));
+            reply.getClientUrlsList(),
+            CommandSize.limit(reply.getMaxRequestBytes())));
   }
 }

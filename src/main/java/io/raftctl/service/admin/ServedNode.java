@@ -2,6 +2,7 @@ package io.raftctl.service.admin;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.BlockedLinks;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.status.NodeReport;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param store the built-in state machine, if it is the one of this node
 /// @param attributes the name and URLs of this node, as clients of etcd see them
 /// @param credentials with which this node sends requests to others
+/// @param commandBytesMax the size of the largest command that this node accepts
 public record ServedNode(
     String cluster,
     NodeId id,
@@ -40,7 +42,8 @@ public record ServedNode(
     @Nullable ExecMachine program,
     @Nullable KeyValueStore store,
     Supplier<MemberAttributes> attributes,
-    ClientCredentials credentials) {
+    ClientCredentials credentials,
+    int commandBytesMax) {
   /// A node without connections, such as a simulated one.
   public static ServedNode withoutPort(
       String cluster, SortedMap<NodeId, Address> members, Node node) {
@@ -57,7 +60,8 @@ public record ServedNode(
         null,
         null,
         () -> MemberAttributes.NONE,
-        ClientCredentials.NONE);
+        ClientCredentials.NONE,
+        CommandSize.DEFAULT_BYTES_MAX);
   }
 
   /// The address of a node, or null if it is unknown.
@@ -95,7 +99,8 @@ public record ServedNode(
             traffic.droppedByFault.sum(),
             roundTripMicros,
             own.name(),
-            own.clientUrls()));
+            own.clientUrls(),
+            commandBytesMax));
   }
 
   public static List<String> texts(Collection<NodeId> nodes) {

@@ -13,6 +13,7 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.Soak;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
@@ -120,6 +121,7 @@ class DeploymentEndToEndTest {
   }
 
   @Test
+  @Soak
   void largestRequestPassesFollowersWatchesAndSnapshots() throws Exception {
     int bytes = (10 << 20) - 100;
     Files.writeString(folder.resolve("value"), "v".repeat(bytes));
@@ -134,6 +136,9 @@ class DeploymentEndToEndTest {
     shell("curl -fsS -T value " + follower + "/kv/b");
     own.submit("put c " + "v".repeat(bytes)).assertExit(0);
     assertThat(shell("curl -s -T more " + follower + "/kv/d")).contains("too large");
+    assertThat(own.run("put", "d", "--file", "more").err()).contains("" + (10 << 20));
+    assertThat(Requests.get(Address.parse(follower), "/v1/status").body())
+        .contains("\"maxRequestBytes\":" + (10 << 20));
 
     try (InputStream events =
         URI.create("http://" + follower + "/kv/c?watch&from=2").toURL().openStream()) {

@@ -11,7 +11,7 @@ import io.raftctl.testing.ControlPlane;
 import io.raftctl.testing.Depth;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.EtcdMembers;
-import io.raftctl.testing.LongRun;
+import io.raftctl.testing.Soak;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the control plane of Kubernetes on etcd 3.5, moves it to raftctl as
 /// `docs/operate/from-etcd.md` says, breaks the cluster, and moves it back.
 @EndToEnd
-@LongRun
+@Soak
 class KubernetesEndToEndTest {
   private static final String SMALL = MAPS + "?labelSelector=small";
   private static final Duration RECOVERY_MAX = Duration.ofMinutes(2);

@@ -14,6 +14,7 @@ import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -216,7 +217,7 @@ class TlsEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void clusterMovesToTlsWithoutLosingWrites() throws Exception {
     for (String id : List.of("1", "2", "3")) {
       start(id);

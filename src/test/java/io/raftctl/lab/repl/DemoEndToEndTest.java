@@ -3,6 +3,7 @@ package io.raftctl.lab.repl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftctl.client.Endpoints;
+import io.raftctl.client.ScriptedNode;
 import io.raftctl.system.ProcessTable;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
@@ -81,8 +82,7 @@ class DemoEndToEndTest {
   @Test
   void secondTerminalReadsAndBreaksTheClusterOfItsFolderButDoesNotWrite() throws Exception {
     // The commands below try the default address, where the developer's own node may run.
-    try (ServerSocket _ =
-        new ServerSocket(Endpoints.DEFAULT.port(), 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket _ = defaultPort()) {
       // The port is free.
     } catch (BindException e) {
       Assumptions.abort("a program uses the default port");
@@ -101,9 +101,20 @@ class DemoEndToEndTest {
         assertThat(second.awaitEnd()).isEqualTo(3);
       }
       raftctl.run("get", "k", "--timeout", "1s").assertExit(3); // A script.
+      try (ScriptedNode _ =
+              ScriptedNode.start(defaultPort(), _ -> ScriptedNode.error(403, "denied"));
+          InteractiveProcess second = InteractiveProcess.onTerminal(raftctl, "get", "k")) {
+        second.expect("it is denied");
+        assertThat(second.awaitEnd()).isNotZero();
+        assertThat(second.screen()).doesNotContain("using the local cluster");
+      }
       assertThat(raftctl.run("kill", "1").out()).isEqualTo("killed 1\n");
       leave(first);
     }
+  }
+
+  private static ServerSocket defaultPort() throws IOException {
+    return new ServerSocket(Endpoints.DEFAULT.port(), 50, InetAddress.getLoopbackAddress());
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.raftctl.testing.LongRun;
 import io.raftctl.testing.NodeProcesses;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class TortureEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void eachFaultHasAnEffectAndBreaksNothing() throws Exception {
     ProcessRun run =
         torture(
@@ -118,7 +119,7 @@ class TortureEndToEndTest {
 
   /// Another client deletes the lists.
   @Test
-  @LongRun
+  @Soak
   void deletedListIsFound() throws Exception {
     Process torture =
         start("torture", "--nemesis", "clock", "-n", "1", "--seed", "3", "--workload", "append");

@@ -9,6 +9,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.EchoNode;
@@ -77,7 +78,8 @@ public final class OneNode implements AutoCloseable {
             null,
             store,
             () -> MemberAttributes.NONE,
-            ClientCredentials.NONE);
+            ClientCredentials.NONE,
+            CommandSize.DEFAULT_BYTES_MAX);
     peers = new PeerAdmin(served, io);
     services =
         new NodeServices(served, EtcdSettings.DEFAULT, "http", peers, (_, _) -> {}, io, _ -> {});

@@ -13,6 +13,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.raftctl.api.Address;
+import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
 import io.raftctl.proto.v1.AdminGrpc;
 import io.raftctl.proto.v1.BlockRequest;
@@ -135,7 +136,8 @@ class PeerAdminTest {
                 null,
                 null,
                 () -> MemberAttributes.NONE,
-                ClientCredentials.NONE),
+                ClientCredentials.NONE,
+                CommandSize.DEFAULT_BYTES_MAX),
             io);
     admins.add(admin);
     return admin;
