@@ -2084,10 +2084,7 @@ function _picocli_raftctl_explain() {
       return $?
       ;;
     '--from')
-      local IFS=$'\n'
-      type compopt &>/dev/null && compopt -o filenames
-      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
-      return $?
+      return
       ;;
     '--at')
       return
@@ -3232,9 +3229,9 @@ function _picocli_raftctl_simulate() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--shrink'"
-  local arg_opts="'-o' '--output' '--seed' '--seeds' '--time' '--nodes' '--nemesis' '--without' '--trace' '--history' '--page'"
+  local arg_opts="'-o' '--output' '--seed' '--seeds' '--time' '--nodes' '--nemesis' '--without' '--trace' '--history' '--report'"
   local FORMAT_option_args=("text" "json") # --output values
-  local NAME_option_args=("partition" "flapping-leader" "slow-disk" "full-disk" "crash-storm" "clock-jump" "membership-churn" "lost-disk" "bit-rot") # --nemesis values
+  local NAME_option_args=("partition" "flapping-leader" "slow-disk" "full-disk" "kill" "clock" "membership" "lost-disk" "bit-rot" "pause" "restart") # --nemesis values
   local RULE_option_args=("timer-reset" "stored-vote" "truncate-at-conflict" "majority-commit" "log-matching" "up-to-date-vote" "own-term-commit" "reply-term" "match-index" "commit-minimum" "read-quorum" "sessions" "install-snapshot" "joint-consensus" "pre-vote") # --without values
 
   type compopt &>/dev/null && compopt +o default
@@ -3279,7 +3276,7 @@ function _picocli_raftctl_simulate() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
-    '--page')
+    '--report')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -3307,7 +3304,7 @@ function _picocli_raftctl_torture() {
   local arg_opts="'-o' '--output' '--rounds' '--time' '-n' '--nodes' '--cluster' '-e' '--endpoints' '--operators' '--workload' '--nemesis' '--rate' '--seed' '--history' '--report' '--data'"
   local FORMAT_option_args=("text" "json") # --output values
   local WORKLOAD_option_args=("register" "append" "lock" "lease-lock" "bank" "watch") # --workload values
-  local FAULT_option_args=("kill" "pause" "partition" "disk" "clock" "restart" "membership") # --nemesis values
+  local FAULT_option_args=("kill" "pause" "partition" "disk" "clock" "restart" "membership" "slow-disk" "full-disk" "bit-rot") # --nemesis values
 
   type compopt &>/dev/null && compopt +o default
 
@@ -3388,7 +3385,7 @@ function _picocli_raftctl_check() {
 
   local commands=""
   local flag_opts="'-h' '--help'"
-  local arg_opts="'-o' '--output' '--model' '--initial' '--format' '--time' '--html'"
+  local arg_opts="'-o' '--output' '--model' '--initial' '--format' '--time' '--report'"
   local FORMAT_option_args=("text" "json") # --output values
   local MODEL_option_args=("register" "kv" "append" "lock" "queue") # --model values
   local FORMAT_option_args=("raftctl" "jepsen-edn" "porcupine-etcd" "knossos") # --format values
@@ -3417,7 +3414,7 @@ function _picocli_raftctl_check() {
     '--time')
       return
       ;;
-    '--html')
+    '--report')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
@@ -3449,7 +3446,7 @@ function _picocli_raftctl_scenario() {
 
   local commands=""
   local flag_opts="'-h' '--help' '--processes' '--story' '--open'"
-  local arg_opts="'-o' '--output' '--without' '--trace' '--page' '--pages'"
+  local arg_opts="'-o' '--output' '--without' '--trace' '--report' '--pages'"
   local FORMAT_option_args=("text" "json") # --output values
   local RULE_option_args=("timer-reset" "stored-vote" "truncate-at-conflict" "majority-commit" "log-matching" "up-to-date-vote" "own-term-commit" "reply-term" "match-index" "commit-minimum" "read-quorum" "sessions" "install-snapshot" "joint-consensus" "pre-vote") # --without values
 
@@ -3472,7 +3469,7 @@ function _picocli_raftctl_scenario() {
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
-    '--page')
+    '--report')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files

@@ -1,6 +1,6 @@
 package io.raftctl.api;
 
-import io.raftctl.api.Refusal.Status;
+import io.raftctl.api.EtcdError.Status;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -35,14 +35,26 @@ public enum ErrorCode {
   /// A file, a port or a process of this machine has failed, or a node has failed.
   FAILED(500, Status.INTERNAL, ExitCode.FAILED);
 
-  public final int httpStatus;
-  public final Status grpcStatus;
-  public final ExitCode exitCode;
+  private final int httpStatus;
+  private final Status grpcStatus;
+  private final ExitCode exitCode;
 
   ErrorCode(int httpStatus, Status grpcStatus, ExitCode exitCode) {
     this.httpStatus = httpStatus;
     this.grpcStatus = grpcStatus;
     this.exitCode = exitCode;
+  }
+
+  public int httpStatus() {
+    return httpStatus;
+  }
+
+  public Status grpcStatus() {
+    return grpcStatus;
+  }
+
+  public ExitCode exitCode() {
+    return exitCode;
   }
 
   /// The code in JSON, such as `not-found`.

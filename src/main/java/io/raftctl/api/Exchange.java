@@ -229,7 +229,7 @@ public final class Exchange {
     JsonObject json = answer.status() == 403 ? Json.object(answer.body()) : null;
     Problem problem = json == null ? null : Problem.fromJson(json);
     return answer.status() == 401 // From the gateway.
-        || (problem != null && problem.refusal() == Refusal.INVALID_LOGIN);
+        || (problem != null && problem.etcdError() == EtcdError.INVALID_LOGIN);
   }
 
   private Result exchange() throws IOException {

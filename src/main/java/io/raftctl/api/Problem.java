@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param requestId the request that may yet be applied or was asked about, or null
 /// @param leader with [ErrorCode#NOT_LEADER], the id of the leader; null if none is known
 /// @param leaderAddress the address of this leader; null if it is unknown
-/// @param refusal the error that clients of etcd get for this problem; null if there is none
+/// @param etcdError the error that clients of etcd get for this problem; null if there is none
 /// @param etcdText the text of that error, perhaps with a detail after a colon; otherwise empty
 public record Problem(
     ErrorCode code,
@@ -19,7 +19,7 @@ public record Problem(
     @Nullable RequestId requestId,
     @Nullable String leader,
     @Nullable Address leaderAddress,
-    @Nullable Refusal refusal,
+    @Nullable EtcdError etcdError,
     String etcdText) {
   public static final String HINT_OF_INVALID =
       "docs/use/http.md lists the requests and their fields";
@@ -47,7 +47,7 @@ public record Problem(
     String message = json.getString("message", code);
     // Nodes before 0.5.0 send no such field.
     String reason = json.getString("reason");
-    Refusal refusal = reason == null ? Refusal.find(message) : Refusal.ofWord(reason);
+    EtcdError etcdError = reason == null ? EtcdError.find(message) : EtcdError.ofWord(reason);
     return new Problem(
         ErrorCode.of(code),
         message,
@@ -55,15 +55,15 @@ public record Problem(
         null, // A client knows the id of its request.
         json.getString("leader"),
         Address.endpointOrNull(json.getString("leaderAddress")),
-        refusal,
-        refusal == null ? "" : refusal.text());
+        etcdError,
+        etcdError == null ? "" : etcdError.text());
   }
 
   /// The problem as a node sends it (docs/use/http.md).
   public JsonObject toJson() {
     JsonObject json = JsonData.of("code", code.text()).and("message", message).and("hint", hint);
-    if (refusal != null) {
-      json.put("reason", refusal.word());
+    if (etcdError != null) {
+      json.put("reason", etcdError.word());
     }
     if (requestId != null) {
       json.put("requestId", requestId.toString());
@@ -109,11 +109,11 @@ public record Problem(
 
   /// The same problem with this request id.
   public Problem about(RequestId request) {
-    return new Problem(code, message, hint, request, leader, leaderAddress, refusal, etcdText);
+    return new Problem(code, message, hint, request, leader, leaderAddress, etcdError, etcdText);
   }
 
   /// The same problem as an error of etcd, unless `error` is null.
-  public Problem knownAs(@Nullable Refusal error, String text) {
+  public Problem knownAs(@Nullable EtcdError error, String text) {
     return error == null
         ? this
         : new Problem(code, message, hint, requestId, leader, leaderAddress, error, text);
@@ -122,7 +122,7 @@ public record Problem(
   /// The same problem, which raftctl's own clients get with another code and in other words.
   public Problem explainedAs(ErrorCode ownCode, String ownMessage, String ownHint) {
     return new Problem(
-        ownCode, ownMessage, ownHint, requestId, leader, leaderAddress, refusal, etcdText);
+        ownCode, ownMessage, ownHint, requestId, leader, leaderAddress, etcdError, etcdText);
   }
 
   public Problem withCode(ErrorCode other) {

@@ -2,7 +2,7 @@
 /// (docs/use/http.md).
 ///
 /// ```
-/// RequestId, Problem, Refusal   a request, and why it has failed
+/// RequestId, Problem, EtcdError   a request, and why it has failed
 /// TokenList, BlockedLinks       answers for operators
 /// Exchange -> SingleRequest     one HTTP request to an Address
 /// ```

@@ -15,14 +15,17 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class HelpCommand extends Subcommand {
   private final PositionalParamSpec topic =
       syntax.parameter(
-          "0",
-          "0..1",
-          "COMMAND",
-          "A command, a word of Raft, or glossary (default: all commands).");
+          "0", "0..1", "COMMAND", "A command, a Raft term, or glossary (default: all commands).");
 
   @Override
   protected String help() {
-    return "Show the overview, or explain a command or a word of Raft.";
+    return """
+    Show the overview, or explain a command or a Raft term.
+
+    Examples:
+      raftctl help put
+      raftctl help quorum
+    """;
   }
 
   @Override

@@ -31,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 ///
 /// Only the model of the chosen command is built, because building the others would delay each
 /// command.
-public record Raftctl(Console console) {
+public final class Raftctl {
   /// Matches spans of time, too, so that a negative one is reported as a wrong value and not as an
   /// unknown option.
   private static final Pattern NUMBER = Pattern.compile("-[0-9]+(\\.[0-9]+)?(ms|s|m|h)?");
@@ -39,6 +39,12 @@ public record Raftctl(Console console) {
   /// The options with which other tools choose the format of their output.
   private static final List<String> OTHER_OUTPUT_OPTIONS =
       List.of("--json", "--format", "--write-out", "-w");
+
+  private final Console console;
+
+  public Raftctl(Console console) {
+    this.console = console;
+  }
 
   /// @param arguments without the program's name
   public ExitCode run(List<String> arguments) {

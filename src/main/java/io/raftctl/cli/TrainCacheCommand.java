@@ -180,7 +180,7 @@ final class TrainCacheCommand extends Subcommand {
     CertificateAuthority.create(folder)
         .issue(
             "all",
-            new CertifiedName(List.of("1", "2"), List.of(), List.of(LocalCluster.HOST), Set.of()),
+            new CertifiedName(List.of("1", "2"), List.of(), List.of(Ports.HOST), Set.of()),
             Duration.ofDays(1));
     return TlsIdentity.load(
         new TlsFiles(
@@ -221,13 +221,13 @@ final class TrainCacheCommand extends Subcommand {
   private static NodeSettings settings(Path data, Ports ports, int index, NodeTls tls) {
     SortedMap<NodeId, Address> peers = new TreeMap<>();
     for (int i = 0; i < ports.nodes(); i++) {
-      peers.put(id(i), new Address(LocalCluster.HOST, ports.client(i)));
+      peers.put(id(i), new Address(Ports.HOST, ports.client(i)));
     }
     return new NodeSettings(
         "train",
         id(index),
-        new Address(LocalCluster.HOST, ports.client(index)),
-        new Address(LocalCluster.HOST, ports.http(index)),
+        new Address(Ports.HOST, ports.client(index)),
+        new Address(Ports.HOST, ports.http(index)),
         peers,
         List.of(),
         data.resolve("node-" + index),

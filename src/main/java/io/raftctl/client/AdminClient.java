@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of operators: status, members, leadership, tokens, links, snapshots and logs. A
 /// call that fails may send another request, to find the reason. Any thread may call.
-public record AdminClient(ClusterClient cluster) {
+public final class AdminClient {
   /// The time limit of the endpoints' answers in a search for one node. A new connection and an
   /// answer take two round trips, of up to 400 ms each. A search usually reaches this limit only if
   /// a host is down.
@@ -34,6 +34,12 @@ public record AdminClient(ClusterClient cluster) {
 
   private static final Duration TRANSFER_POLL = Duration.ofMillis(50);
   private static final String NO_TOKENS = "does not know tokens";
+
+  private final ClusterClient cluster;
+
+  public AdminClient(ClusterClient cluster) {
+    this.cluster = cluster;
+  }
 
   public AdminClient(Endpoints endpoints, Duration timeout) {
     this(new ClusterClient(endpoints, timeout));

@@ -2,9 +2,9 @@ package io.raftctl.client;
 
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /// Translates the errors of etcd's JSON gateway (docs/use/etcd.md).
@@ -28,7 +28,7 @@ public final class EtcdRefusal {
   private static Problem of(int code, String text) {
     String etcdText = text.replaceFirst("^(rpc error: code = [A-Za-z]+ desc = )?etcdserver: ", "");
     String message = etcdText.replaceFirst("^mvcc: ", "");
-    Refusal refusal = Refusal.find(etcdText);
+    EtcdError refusal = EtcdError.find(etcdText);
     Problem problem =
         switch (refusal) {
           case USER_EMPTY, WRONG_PASSWORD ->

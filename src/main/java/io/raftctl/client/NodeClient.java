@@ -27,11 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends single requests to one node (docs/use/http.md), and translates their errors. It repeats
 /// nothing. Only a request that changes something can fail as INDETERMINATE.
-///
-/// @param deadline the time by which the node must answer
-/// @param end the time until which a node that has begun to answer a read may go on
-public record NodeClient(
-    Address address, ClientCredentials credentials, Deadline deadline, Deadline end) {
+public final class NodeClient {
   /// The beginning of the answer to a client's request on another port of a node.
   private static final String NO_CLIENT_PORT = "there is no such path; the paths are /";
 
@@ -45,8 +41,31 @@ public record NodeClient(
     @Nullable T parse(JsonObject json);
   }
 
+  private final Address address;
+  private final ClientCredentials credentials;
+  private final Deadline deadline;
+  private final Deadline end;
+
+  /// @param deadline the time by which the node must answer
+  /// @param end the time until which a node that has begun to answer a read may go on
+  public NodeClient(
+      Address address, ClientCredentials credentials, Deadline deadline, Deadline end) {
+    this.address = address;
+    this.credentials = credentials;
+    this.deadline = deadline;
+    this.end = end;
+  }
+
   public NodeClient(Address address, ClientCredentials credentials, Deadline deadline) {
     this(address, credentials, deadline, deadline);
+  }
+
+  public Address address() {
+    return address;
+  }
+
+  Deadline deadline() {
+    return deadline;
   }
 
   /// @throws ClusterException if no client can use the address, which release 0.1.0 has accepted

@@ -5,7 +5,7 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -104,7 +104,7 @@ public final class UserLogin {
     try {
       return node.read("/v3/auth/authenticate", request, json -> json.getString("token"));
     } catch (ClusterException e) {
-      if (e.problem().refusal() == Refusal.AUTH_OFF) {
+      if (e.problem().etcdError() == EtcdError.AUTH_OFF) {
         return null;
       }
       throw e;

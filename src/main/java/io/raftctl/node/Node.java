@@ -55,7 +55,7 @@ public class Node {
       Consumer<Input> put,
       Supplier<Duration> blockedFor) {}
 
-  public final PendingRequests pending = new PendingRequests();
+  private final PendingRequests pending = new PendingRequests();
   private final NodeCounters counters = new NodeCounters();
   private final CatchUp catchUp = new CatchUp(pending, input -> parts().put.accept(input));
   private final AtomicReference<@Nullable String> halted = new AtomicReference<>();
@@ -70,6 +70,10 @@ public class Node {
     this.status = NodeStatus.starting(id);
     this.clock = clock;
     this.copy = copy;
+  }
+
+  public PendingRequests pending() {
+    return pending;
   }
 
   /// Passes requests on to the loop from now on.
@@ -120,7 +124,7 @@ public class Node {
     Answer refusal = refusal(request, started);
     Consumer<? super Answer> counted = done;
     if (request instanceof NodeRequest.Submit) {
-      counters.proposals.increment();
+      counters.proposals().increment();
       counted = (Answer answer) -> done.accept(counters.proposalEnded(answer));
     }
     if (refusal != null) {
@@ -128,7 +132,7 @@ public class Node {
       return;
     }
     if (request instanceof NodeRequest.Read || request instanceof NodeRequest.StateOf) {
-      counters.reads.increment();
+      counters.reads().increment();
     }
     long ticks = Math.max(1, timeout.toNanos() / started.tick.toNanos());
     Input.Request input = pending.open(request, ticks, cancellation, counted);
@@ -204,7 +208,7 @@ public class Node {
     Parts started = parts;
     boolean isFull = started != null && !started.offer.test(input);
     if (isFull) {
-      counters.inboxFull.increment();
+      counters.inboxFull().increment();
     }
     return started != null && !isFull;
   }

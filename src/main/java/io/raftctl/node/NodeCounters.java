@@ -12,37 +12,77 @@ import java.util.concurrent.atomic.LongAdder;
 /// Counters of a node since its start, for metrics. Any thread may write and read them.
 public final class NodeCounters {
   /// Elections that this node started.
-  public final LongAdder elections = new LongAdder();
+  private final LongAdder elections = new LongAdder();
 
   /// Commands from clients of this node, and from the node itself, such as those that end leases.
-  public final LongAdder proposals = new LongAdder();
+  private final LongAdder proposals = new LongAdder();
 
   /// Reads of any consistency that clients sent to this node, and queries for the state of a
   /// request.
-  public final LongAdder reads = new LongAdder();
+  private final LongAdder reads = new LongAdder();
 
   /// Messages and requests that were refused because the inbox was full.
-  public final LongAdder inboxFull = new LongAdder();
+  private final LongAdder inboxFull = new LongAdder();
 
   /// Commands that were refused for the moment, or whose outcome is unknown.
-  public final LongAdder failedProposals = new LongAdder();
+  private final LongAdder failedProposals = new LongAdder();
 
-  public final LongAdder leaderChanges = new LongAdder();
+  private final LongAdder leaderChanges = new LongAdder();
 
   /// The times of the syncs of the log, and of the turns of the loop.
-  public final Latencies syncs = new Latencies();
+  private final Latencies syncs = new Latencies();
 
-  public final Latencies turns = new Latencies();
-  public final AtomicLong syncNanosMax = new AtomicLong();
+  private final Latencies turns = new Latencies();
+  private final AtomicLong syncNanosMax = new AtomicLong();
 
   /// The number of entries that each follower lacked a moment ago; empty if this node does not
   /// lead.
-  public volatile Map<NodeId, Long> lags = Map.of();
+  private volatile Map<NodeId, Long> lags = Map.of();
 
   /// The start of the current sync, or 0 if there is none.
   private volatile long syncBegunNanos;
 
   private final AtomicLong slowestRecentSyncNanos = new AtomicLong();
+
+  public LongAdder elections() {
+    return elections;
+  }
+
+  public LongAdder proposals() {
+    return proposals;
+  }
+
+  public LongAdder reads() {
+    return reads;
+  }
+
+  public LongAdder inboxFull() {
+    return inboxFull;
+  }
+
+  public LongAdder failedProposals() {
+    return failedProposals;
+  }
+
+  public LongAdder leaderChanges() {
+    return leaderChanges;
+  }
+
+  public Latencies syncs() {
+    return syncs;
+  }
+
+  public Latencies turns() {
+    return turns;
+  }
+
+  public AtomicLong syncNanosMax() {
+    return syncNanosMax;
+  }
+
+  public Map<NodeId, Long> lags() {
+    return lags;
+  }
 
   /// The time that the current sync has taken so far, with its write.
   public Duration syncRunsFor() {

@@ -101,7 +101,7 @@ public final class RunningNode implements AutoCloseable {
     this.storage = new NodeStorage(log, stored.snapshots(), stored.snapshotBytes());
     this.listener = listener;
     this.clock = node.clock();
-    PendingRequests pending = node.pending;
+    PendingRequests pending = node.pending();
 
     this.leaseClock = new LeaseClock(clock, tickNanos);
     this.distances = new PeerDistances(config, tick, listener.log());
@@ -228,7 +228,7 @@ public final class RunningNode implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    node.pending.close();
+    node.pending().close();
     storage.close();
   }
 
@@ -277,7 +277,7 @@ public final class RunningNode implements AutoCloseable {
       hasMore = loop.turn(inputs);
       turnBegunNanos = 0;
       mayReadLog = loop.raft().mayReadLog();
-      node.counters().turns.add(System.nanoTime() - begunNanos);
+      node.counters().turns().add(System.nanoTime() - begunNanos);
       if (begunNanos - sampledNanos > LAG_INTERVAL_NANOS) {
         sampledNanos = begunNanos;
         node.counters().sampleLags(loop.raft());

@@ -9,7 +9,17 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /// Reports changes between two statuses to a node's listener.
-record StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters) {
+final class StatusNotices {
+  private final NodeListener listener;
+  private final NodeLog log;
+  private final NodeCounters counters;
+
+  StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters) {
+    this.listener = listener;
+    this.log = log;
+    this.counters = counters;
+  }
+
   /// Reports the damage that a node has found on its disk.
   void noticeStart(NodeStatus first) {
     noticeDamage(first.id(), Damage.NONE, first.damage());
@@ -48,10 +58,10 @@ record StatusNotices(NodeListener listener, NodeLog log, NodeCounters counters) 
       return;
     }
     if (now.leader() != null && (!sameLeader || before.term() != now.term())) {
-      counters.leaderChanges.increment();
+      counters.leaderChanges().increment();
     }
     if (now.role() == NodeRole.CANDIDATE) {
-      counters.elections.increment();
+      counters.elections().increment();
     }
     if (now.role().campaigns() && before.role().campaigns()) {
       // Another attempt without a quorum. Only the first one is reported, so that a lone node does

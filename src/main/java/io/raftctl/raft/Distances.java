@@ -55,7 +55,7 @@ public final class Distances {
 
   /// The round trip to the nearest majority.
   int toMajority(Configuration members) {
-    return (int) -members.reached(node -> -to(node));
+    return (int) -members.quorumIndex(node -> -to(node));
   }
 
   /// The shortest timeout for an answer that takes a round trip of this length.

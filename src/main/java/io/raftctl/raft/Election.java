@@ -157,7 +157,7 @@ final class Election {
 
   private void countPreVote(Role.PreCandidate role, NodeId voter) {
     role.granted.add(voter);
-    if (state.members().decided(role.granted::contains) && !awaitsVoters()) {
+    if (state.members().hasQuorum(role.granted::contains) && !awaitsVoters()) {
       campaign(false);
     }
   }
@@ -259,7 +259,7 @@ final class Election {
 
   private void count(Role.Candidate candidate, NodeId voter) {
     candidate.granted.add(voter);
-    if (state.members().decided(candidate.granted::contains) && hasRoomToLead()) {
+    if (state.members().hasQuorum(candidate.granted::contains) && hasRoomToLead()) {
       lead();
     }
   }
@@ -303,7 +303,7 @@ final class Election {
   /// It does not change the voters, so no commit in this term is needed before it.
   private Entry opening() {
     Configuration now = state.members();
-    boolean first = beginsCluster() && now.decided(state.seenIncarnations::containsKey);
+    boolean first = beginsCluster() && now.hasQuorum(state.seenIncarnations::containsKey);
     Configuration recorded =
         (first ? now.recording(state.seenIncarnations) : now).withFormats(state.commonFormats(now));
     return recorded.equals(now)
@@ -358,7 +358,7 @@ final class Election {
   /// node that asks: it could wait forever.
   private List<Configuration> reportedTo(NodeId asking) {
     Configuration latest = state.members();
-    return latest.decided(node -> !node.equals(asking))
+    return latest.hasQuorum(node -> !node.equals(asking))
         ? state.configurations.since(state.commitIndex)
         : List.of(latest);
   }

@@ -12,7 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// they still follow this leader. If no newer term has begun after a timeout, this leader
 /// continues. No answer to a client is lost, because every accepted proposal is committed before
 /// the target campaigns.
-record LeadershipTransfer(RaftState state) {
+final class LeadershipTransfer {
+  private final RaftState state;
+
+  LeadershipTransfer(RaftState state) {
+    this.state = state;
+  }
+
   void request(Input.Transfer request) {
     if (!(state.role instanceof Role.Leader leader)) {
       state.out.refused(request.ticket(), Effects.Reason.NOT_LEADER, state.leader());

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// others have one. **A majority of recorded members still overlaps every other majority**: it is a
 /// majority of the voters, and each recorded member is the same node in both
 /// ([io.raftctl.raft.members.NodeIncarnation]).
-record Membership(RaftState state, Election election, Reads reads) {
+final class Membership {
   /// A node that lacks no more entries and bytes than this has caught up. Entries that were
   /// committed within the last round trip do not count.
   private static final long CATCH_UP_ENTRIES = 1_000;
@@ -54,6 +54,16 @@ record Membership(RaftState state, Election election, Reads reads) {
   /// The new voters have at least the time of so many heartbeats to answer, as a node may get no
   /// processor time for a moment: 750 ms, if the interval is 75 ms.
   private static final int HEARTBEATS_MIN = 10;
+
+  private final RaftState state;
+  private final Election election;
+  private final Reads reads;
+
+  Membership(RaftState state, Election election, Reads reads) {
+    this.state = state;
+    this.election = election;
+    this.reads = reads;
+  }
 
   void request(Input.ChangeMembers request) {
     if (!(state.role instanceof Role.Leader leader)) {
@@ -132,7 +142,7 @@ record Membership(RaftState state, Election election, Reads reads) {
   private void beginIfAnswered(Role.Leader leader, Role.Changing changing) {
     Configuration next = changing.next;
     boolean decided =
-        next.decided(
+        next.hasQuorum(
             node ->
                 leader.answeredRound(node) >= changing.round && next.hasTrustedIncarnation(node));
     if (decided) {
@@ -265,7 +275,7 @@ record Membership(RaftState state, Election election, Reads reads) {
   long reachableTicks(Role.Leader leader) {
     return state
         .members()
-        .reached(
+        .quorumIndex(
             node -> {
               Progress progress = leader.peers.get(node);
               return node.equals(state.id())

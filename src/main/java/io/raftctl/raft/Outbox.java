@@ -8,19 +8,17 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
   private final List<Message> sendNow = new ArrayList<>();
   private final List<Message> sendAfterSync = new ArrayList<>();
+  private final List<Entry> repair = new ArrayList<>();
+  private final List<Entry> append = new ArrayList<>();
+  private final List<SnapshotWork.Chunk> sendChunks = new ArrayList<>();
+  private final List<Message.WithChunk> receiveChunks = new ArrayList<>();
   private final List<Effects.ReadIndex> readable = new ArrayList<>();
   private final List<Effects.Accepted> accepted = new ArrayList<>();
   private final List<Effects.Refused> refused = new ArrayList<>();
-  private final List<Effects.Transferred> transferred = new ArrayList<>();
   private SnapshotWork.@Nullable Installation install;
-
-  // The handlers set these directly. `Effects` and `SnapshotWork` describe them.
-  final List<Entry> repair = new ArrayList<>();
-  final List<Entry> append = new ArrayList<>();
-  final List<SnapshotWork.Chunk> sendChunks = new ArrayList<>();
-  final List<Message.WithChunk> receiveChunks = new ArrayList<>();
-  long compactTo;
-  boolean takeSnapshot;
+  private long compactTo;
+  private boolean takeSnapshot;
+  private final List<Effects.Transferred> transferred = new ArrayList<>();
 
   /// Sends a message that promises nothing about this node's disk.
   void sendNow(Message message) {
@@ -31,6 +29,15 @@ final class Outbox {
   /// earlier ones.
   void sendAfterSync(Message message) {
     sendAfterSync.add(message);
+  }
+
+  /// Writes these entries again in place of damaged ones.
+  void repair(List<Entry> entries) {
+    repair.addAll(entries);
+  }
+
+  void append(Entry entry) {
+    append.add(entry);
   }
 
   /// Replaces all entries from `first` on, also those that this turn has appended.
@@ -53,6 +60,23 @@ final class Outbox {
     install = new SnapshotWork.Installation(last, true);
   }
 
+  void compactTo(long index) {
+    compactTo = index;
+  }
+
+  /// Takes a snapshot of the current state, because a peer needs one.
+  void takeSnapshot() {
+    takeSnapshot = true;
+  }
+
+  void sendChunk(SnapshotWork.Chunk chunk) {
+    sendChunks.add(chunk);
+  }
+
+  void receiveChunk(Message.WithChunk chunk) {
+    receiveChunks.add(chunk);
+  }
+
   void readable(long ticket, long index) {
     readable.add(new Effects.ReadIndex(ticket, index));
   }
@@ -67,6 +91,14 @@ final class Outbox {
 
   void transferred(long ticket, NodeId target) {
     transferred.add(new Effects.Transferred(ticket, target));
+  }
+
+  List<Entry> repaired() {
+    return repair;
+  }
+
+  List<Entry> appended() {
+    return append;
   }
 
   private SnapshotWork snapshotWork() {

@@ -173,7 +173,7 @@ public final class Raft {
   /// trips if those take longer. Otherwise the leader steps down (thesis §6.2): it can commit
   /// nothing, and clients should look for another leader.
   private boolean reachesQuorum(Role.Leader leader) {
-    return state.members().decided(node -> membership.isReachable(leader, node));
+    return state.members().hasQuorum(node -> membership.isReachable(leader, node));
   }
 
   /// Compares terms (§5.1), then dispatches: each handler may assume that the terms are equal. The
@@ -276,11 +276,11 @@ public final class Raft {
     // still know that they are lost.
     boolean changed = state.remembers() && !hardState.equals(lastHardState);
     lastHardState = changed ? hardState : lastHardState;
-    List<Entry> appended = state.out.append;
+    List<Entry> appended = state.out.appended();
     if (!appended.isEmpty()) {
       state.durable.written(state.turn, appended.getFirst().index(), appended.getLast().index());
     }
-    boolean repaired = !state.out.repair.isEmpty();
+    boolean repaired = !state.out.repaired().isEmpty();
     if (changed || repaired || !appended.isEmpty()) {
       state.writtenTurn = state.turn;
     }

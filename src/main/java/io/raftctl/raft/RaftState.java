@@ -173,7 +173,7 @@ final class RaftState {
   /// Appends an entry to the log, in memory and on the disk.
   void append(Entry entry) {
     log.append(entry);
-    out.append.add(entry);
+    out.append(entry);
     added(entry);
   }
 
@@ -228,7 +228,7 @@ final class RaftState {
   int repairEntries(List<Entry> entries) {
     List<Entry> fitting = log.repairEntries(entries);
     if (!fitting.isEmpty()) {
-      out.repair.addAll(fitting);
+      out.repair(fitting);
       durable.written(turn, fitting.getFirst().index(), log.lastIndex());
       for (Entry entry : fitting) {
         if (entry.kind() == Entry.Kind.CONFIGURATION) {
@@ -247,7 +247,7 @@ final class RaftState {
     configurations.rebase(
         last.index(), members != null ? members : Configuration.of(config.voters()));
     log.compactTo(last.index());
-    out.compactTo = last.index();
+    out.compactTo(last.index());
   }
 
   /// Accepts the leader's log up to `index`, where both logs agree. The acceptance covers only

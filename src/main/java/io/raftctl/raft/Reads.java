@@ -23,7 +23,7 @@ import java.util.Objects;
 /// supports no other candidate for an election timeout. So for a little less than that, counted
 /// from the **beginning** of a round that a quorum has answered, no other node leads. That relies
 /// on clocks of similar speed; `LEASE_PERCENT` determines how much they may differ.
-record Reads(RaftState state, Election election) {
+final class Reads {
   /// The largest number of waiting reads. Further ones are refused as busy.
   private static final int WAITING_MAX = 100_000;
 
@@ -32,6 +32,14 @@ record Reads(RaftState state, Election election) {
   /// tolerance for clocks of different speed, and for a follower that wakes late: it may count two
   /// ticks too early.
   private static final int LEASE_PERCENT = 75;
+
+  private final RaftState state;
+  private final Election election;
+
+  Reads(RaftState state, Election election) {
+    this.state = state;
+    this.election = election;
+  }
 
   void request(Input.Read read) {
     // Without a snapshot there is no state, so not even a stale answer is possible.

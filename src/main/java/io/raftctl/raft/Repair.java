@@ -144,7 +144,7 @@ final class Repair {
     if (fetch != null
         && fetch.peer().equals(reply.from())
         && fetch.snapshot().equals(reply.chunk().snapshot())) {
-      state.out.receiveChunks.add(reply);
+      state.out.receiveChunk(reply);
     }
   }
 
@@ -235,7 +235,7 @@ final class Repair {
     if (newest != null && newest.last().index() >= index) {
       return newest;
     }
-    state.out.takeSnapshot = true;
+    state.out.takeSnapshot();
     return null;
   }
 

@@ -7,7 +7,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Replication of the log: the leader's side and the follower's (§5.3), and the commit (§5.4.2).
-record Replication(RaftState state, Election election, SnapshotTransfer snapshots, Repair repair) {
+final class Replication {
+  private final RaftState state;
+  private final Election election;
+  private final SnapshotTransfer snapshots;
+  private final Repair repair;
+
+  Replication(RaftState state, Election election, SnapshotTransfer snapshots, Repair repair) {
+    this.state = state;
+    this.election = election;
+    this.snapshots = snapshots;
+    this.repair = repair;
+  }
+
   /// Appends a client's command to the log, if this node leads and has room.
   void propose(Input.Propose proposal) {
     if (!(state.role instanceof Role.Leader leader)) {
@@ -39,7 +51,7 @@ record Replication(RaftState state, Election election, SnapshotTransfer snapshot
     if (state.room.isShort()) {
       return Effects.Reason.NO_ROOM;
     }
-    boolean decided = state.members().decided(node -> !leader.isShortOfRoom(node));
+    boolean decided = state.members().hasQuorum(node -> !leader.isShortOfRoom(node));
     return decided ? null : Effects.Reason.NO_ROOM_AT_QUORUM;
   }
 
@@ -75,7 +87,7 @@ record Replication(RaftState state, Election election, SnapshotTransfer snapshot
   /// the term, and the leader may forget it. Then it sends only synced entries: they prove the term
   /// in its log. Otherwise it could lead twice in the same term ([ReportedTerms]).
   private long lastToSend() {
-    boolean decidesAlone = state.members().decided(state.id()::equals);
+    boolean decidesAlone = state.members().hasQuorum(state.id()::equals);
     return decidesAlone ? state.durable.index() : state.log.lastIndex();
   }
 

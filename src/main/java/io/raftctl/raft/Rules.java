@@ -46,7 +46,7 @@ public class Rules {
 
   /// The last entry that a majority has synced (§5.3).
   protected long replicatedIndex(Configuration members, ToLongFunction<NodeId> syncedIndex) {
-    return members.reached(syncedIndex);
+    return members.quorumIndex(syncedIndex);
   }
 
   /// Whether the leader of `term` may commit an entry that a majority has. An older entry is
@@ -59,7 +59,7 @@ public class Rules {
   /// The last round of heartbeats that a majority has answered. No other node led before that
   /// round, so the reads that waited for it are current (§8).
   protected long confirmedRound(Configuration members, ToLongFunction<NodeId> answeredRound) {
-    return members.reached(answeredRound);
+    return members.quorumIndex(answeredRound);
   }
 
   /// The first configuration of a change. If several voters change, it is a joint one (§6).

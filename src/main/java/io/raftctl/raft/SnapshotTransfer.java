@@ -49,7 +49,7 @@ final class SnapshotTransfer {
   }
 
   private void sendChunk(NodeId peer, Snapshot snapshot, TransferProgress transfer, long length) {
-    state.out.sendChunks.add(
+    state.out.sendChunk(
         new SnapshotWork.Chunk(
             peer, OptionalLong.of(state.term), snapshot, transfer.next(), (int) length));
     transfer.sent(length);
@@ -61,7 +61,7 @@ final class SnapshotTransfer {
     if (state.snapshots.contains(snapshot)) {
       long chunkMax = Math.min(CHUNK_BYTES_MAX, state.config.limits().messageBytesMax());
       long length = Math.min(chunkMax, snapshot.bytes() - request.position());
-      state.out.sendChunks.add(
+      state.out.sendChunk(
           new SnapshotWork.Chunk(
               request.from(), OptionalLong.empty(), snapshot, request.position(), (int) length));
     }
@@ -104,7 +104,7 @@ final class SnapshotTransfer {
         report(request.from(), last, 0);
       }
       storing = true;
-      state.out.receiveChunks.add(request);
+      state.out.receiveChunk(request);
     }
   }
 
@@ -165,7 +165,7 @@ final class SnapshotTransfer {
       if (index >= state.log.firstIndex()) {
         state.log.compactTo(index);
         state.configurations.compactTo(index);
-        state.out.compactTo = index;
+        state.out.compactTo(index);
       }
     }
   }

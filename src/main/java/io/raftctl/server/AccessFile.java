@@ -24,15 +24,24 @@ import org.pcollections.TreePMap;
 /// Auth is on, so it admits clients by this copy.
 ///
 /// The file `node-token` beside it lets the owner of the directory send requests as a node.
-///
-/// @param directory the data directory
-public record AccessFile(Path directory) {
+public final class AccessFile {
   /// Takes the place of a damaged copy: Auth is on, and there is no user.
   private static final AccessTable CLOSED =
       new AccessTable(
           Long.MAX_VALUE,
           TreePMap.empty(),
           new UserTable(true, Long.MAX_VALUE, "", TreePMap.empty(), TreePMap.empty()));
+
+  private final Path directory;
+
+  /// @param directory the data directory
+  public AccessFile(Path directory) {
+    this.directory = directory;
+  }
+
+  Path directory() {
+    return directory;
+  }
 
   private Path file() {
     return directory.resolve("access");

@@ -24,9 +24,17 @@ import java.util.concurrent.TimeUnit;
 
 /// A port for clients, and perhaps for other nodes. It takes gRPC, and the HTTP routes over
 /// HTTP/1.1 and HTTP/2.
-record ClientPort(Server server, PortSniffer connections) implements AutoCloseable {
+final class ClientPort implements AutoCloseable {
 
   private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(10);
+
+  private final Server server;
+  private final PortSniffer connections;
+
+  ClientPort(Server server, PortSniffer connections) {
+    this.server = server;
+    this.connections = connections;
+  }
 
   /// Binds the port. It answers requests from then on.
   ///

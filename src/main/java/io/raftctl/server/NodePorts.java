@@ -30,21 +30,36 @@ import org.jspecify.annotations.Nullable;
 
 /// Opens the ports of a node: one for clients and nodes, those for clients only, those for
 /// monitoring, and one for operators.
-///
-/// @param taken receives the actions that close the ports
-record NodePorts(
-    NodeSettings settings,
-    RouteTable routes,
-    IoThread io,
-    Connections connections,
-    NodeLog log,
-    Consumer<Runnable> taken) {
+final class NodePorts {
+  private final NodeSettings settings;
+  private final RouteTable routes;
+  private final IoThread io;
+  private final Connections connections;
+  private final NodeLog log;
+  private final Consumer<Runnable> taken;
+
+  /// @param taken receives the actions that close the ports
+  NodePorts(
+      NodeSettings settings,
+      RouteTable routes,
+      IoThread io,
+      Connections connections,
+      NodeLog log,
+      Consumer<Runnable> taken) {
+    this.settings = settings;
+    this.routes = routes;
+    this.io = io;
+    this.connections = connections;
+    this.log = log;
+    this.taken = taken;
+  }
+
   /// The rules of the port for clients and nodes, and of the one for operators.
   private AccessControl access() {
     NodeTls tls = settings.tls();
     boolean needsCredentials = tls != null && tls.mode() == NodeTls.Mode.REQUIRE;
     return new AccessControl(
-        routes.services().identities,
+        routes.services().identities(),
         new AccessControl.Port(
             needsCredentials,
             !settings.etcd().isOfEtcdCommand(),
@@ -153,7 +168,7 @@ record NodePorts(
   private AccessControl access(List<Listener> port) {
     boolean namesUsers = settings.etcd().certificatesNameUsers();
     return new AccessControl(
-        routes.services().identities,
+        routes.services().identities(),
         AccessControl.Port.forClients(
             needsCertificate(port), namesUsers, settings.etcd().isOfEtcdCommand()));
   }

@@ -226,7 +226,7 @@ public final class NodeServer implements AutoCloseable {
             log::warn,
             expulsion::complete);
     taken.push(transport::close);
-    var _ = transport.mismatch.found().thenAccept(mismatched::complete);
+    var _ = transport.mismatch().found().thenAccept(mismatched::complete);
     knownMembers.connect(transport);
 
     taken.push(accessCopy::close);

@@ -22,15 +22,15 @@ import io.raftctl.server.etcd.members.ClusterMethods;
 import io.raftctl.server.etcd.members.KnownAttributes;
 import io.raftctl.server.grpc.AdminMethods;
 import io.raftctl.server.grpc.CommandMethods;
-import io.raftctl.server.grpc.GrpcEntrance;
+import io.raftctl.server.grpc.GrpcApi;
 import io.raftctl.server.grpc.LeaderRequirement;
 import io.raftctl.server.grpc.PeerChannels;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Admission;
 import io.raftctl.service.Background;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.CommandService;
-import io.raftctl.service.Entrance;
 import io.raftctl.service.Identities;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.admin.AdminService;
@@ -59,14 +59,14 @@ import org.jspecify.annotations.Nullable;
 /// methods of gRPC that call it.
 public final class NodeServices implements AutoCloseable {
   final CommandService commands;
-  public final AdminService admin;
+  private final AdminService admin;
   final MemberService members;
   final TokenService tokens;
-  public final Identities identities;
-  public final RequestReports reports;
+  private final Identities identities;
+  private final RequestReports reports;
 
   /// Null if a program is the state machine.
-  public final @Nullable StoreService store;
+  private final @Nullable StoreService store;
 
   private final Background background;
   private final KnownAttributes attributes;
@@ -136,6 +136,22 @@ public final class NodeServices implements AutoCloseable {
         new MaintenanceMethods(served, store, admin, ids, settings.sizeBytesMax()).all());
   }
 
+  public AdminService admin() {
+    return admin;
+  }
+
+  public Identities identities() {
+    return identities;
+  }
+
+  public RequestReports reports() {
+    return reports;
+  }
+
+  public @Nullable StoreService store() {
+    return store;
+  }
+
   /// Remembers the names and client URLs of the members in a data directory.
   void keepAttributesIn(Path directory, Consumer<String> log) {
     attributes.keepIn(directory, background, log);
@@ -145,15 +161,15 @@ public final class NodeServices implements AutoCloseable {
   ///
   /// @param peers takes the messages of other nodes; null on a port for clients only
   public List<ServerServiceDefinition> grpc(AccessControl access, @Nullable PeerService peers) {
-    GrpcEntrance entrance = new GrpcEntrance(access, requirement, reports);
+    GrpcApi api = new GrpcApi(access, requirement, reports);
     List<ServerServiceDefinition> all = new ArrayList<>();
     if (peers != null) {
-      all.add(entrance.guard(peers.bindService(), true));
+      all.add(api.guard(peers.bindService(), true));
     }
-    all.addAll(entrance.bind(ownMethods, Entrance.RAFTCTL));
-    all.addAll(entrance.bind(etcdMethods, Entrance.ETCD));
-    all.add(entrance.guard(new HealthStatusManager().getHealthService().bindService(), false));
-    all.add(entrance.guard(ProtoReflectionServiceV1.newInstance().bindService(), false));
+    all.addAll(api.bind(ownMethods, ClientApi.RAFTCTL));
+    all.addAll(api.bind(etcdMethods, ClientApi.ETCD));
+    all.add(api.guard(new HealthStatusManager().getHealthService().bindService(), false));
+    all.add(api.guard(ProtoReflectionServiceV1.newInstance().bindService(), false));
     return all;
   }
 

@@ -14,9 +14,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The file is written at the end of the start. [#check] finds most obstacles before the data
 /// directory is created.
-///
-/// @param path null if no file is wanted
-record ReadyFile(@Nullable Path path) {
+final class ReadyFile {
+  private final @Nullable Path path;
+
+  /// @param path null if no file is wanted
+  ReadyFile(@Nullable Path path) {
+    this.path = path;
+  }
+
   /// Changes nothing.
   ///
   /// @throws ClusterException if the file certainly cannot be written

@@ -48,19 +48,47 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// All routes of a node, by port, each with the role that it needs (docs/use/http.md).
-record RouteTable(
-    ServedNode served,
-    EtcdSettings settings,
-    NodeServices services,
-    LivePage page,
-    UnaryOperator<String> loginForm,
-    NodeMetrics metrics) {
+final class RouteTable {
   /// The routes of the client port that the page uses.
   private static final List<String> OF_THE_PAGE =
       List.of("/v1/events", "/v1/cluster", "/v1/submit", "/v1/block", "/v1/unblock");
 
   /// The routes with which a new member of `raftctl etcd` finds its id.
   private static final List<String> FOR_NEW_MEMBERS = List.of("GET /v1/status", "GET /v1/members");
+
+  private final ServedNode served;
+  private final EtcdSettings settings;
+  private final NodeServices services;
+  private final LivePage page;
+  private final UnaryOperator<String> loginForm;
+  private final NodeMetrics metrics;
+
+  RouteTable(
+      ServedNode served,
+      EtcdSettings settings,
+      NodeServices services,
+      LivePage page,
+      UnaryOperator<String> loginForm,
+      NodeMetrics metrics) {
+    this.served = served;
+    this.settings = settings;
+    this.services = services;
+    this.page = page;
+    this.loginForm = loginForm;
+    this.metrics = metrics;
+  }
+
+  ServedNode served() {
+    return served;
+  }
+
+  NodeServices services() {
+    return services;
+  }
+
+  NodeMetrics metrics() {
+    return metrics;
+  }
 
   /// @param servesMembers whether other nodes use the port too
   Routes forClients(AccessControl access, boolean servesMembers) {
@@ -74,7 +102,7 @@ record RouteTable(
                   ? route.with(WITHOUT_USER)
                   : route);
     }
-    StoreService store = services.store;
+    StoreService store = services.store();
     if (store != null) {
       KeyRoutes keys = new KeyRoutes(store);
       JsonGateway gateway = services.gateway(access);
@@ -103,14 +131,15 @@ record RouteTable(
 
   private List<Route> own() {
     CommandRoutes commands = new CommandRoutes(served, services.commands);
-    AdminRoutes admin = new AdminRoutes(served, services.admin, services.members, services.tokens);
+    AdminRoutes admin =
+        new AdminRoutes(served, services.admin(), services.members, services.tokens);
     return List.of(
         Route.of("POST /v1/submit", WRITE, commands::submit).takes("node"),
         Route.of("POST /v1/read", READ, commands::read).with(WAITS),
         Route.of("POST /v1/outcome", WRITE, commands::outcome),
         Route.of("GET /v1/snapshot", OPERATE, commands::snapshot).takes("timeoutMillis"),
         quick("GET /v1/status", READ, () -> ok(served.report().json())),
-        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin.cluster().join().json())),
+        blocking("GET /v1/cluster", READ, (_, _) -> ok(services.admin().cluster().join().json())),
         blocking("GET /v1/log", READ, admin::log)
             .takes("from", "waitMillis")
             .with(SHOWS_ALL_KEYS, WAITS),
@@ -133,7 +162,7 @@ record RouteTable(
   /// had no leader since its start.
   private CompletableFuture<RouteResponse> events(RouteRequest request, Caller caller) {
     if (settings.isOfEtcdCommand() || served.node().access().users().isUsed()) {
-      services.admin.requireKnownUsers(caller);
+      services.admin().requireKnownUsers(caller);
     }
     return completedFuture(page.events(request));
   }
@@ -141,11 +170,11 @@ record RouteTable(
   /// Tools look for the metrics and the health of an etcd on the ports for clients.
   private List<Route> monitoring() {
     Route metrics = blocking("GET /metrics", METRICS, this::metrics).takesAny();
-    StoreService store = services.store;
+    StoreService store = services.store();
     if (store == null) {
       return List.of(metrics);
     }
-    HealthProbe probe = new HealthProbe(served, store, services.admin);
+    HealthProbe probe = new HealthProbe(served, store, services.admin());
     List<Route> table = new ArrayList<>(List.of(metrics));
     table.add(
         Route.of("GET /health", READ, probe::health).takesAny().with(WITHOUT_USER, CROSS_ORIGIN));
@@ -195,7 +224,7 @@ record RouteTable(
         table,
         access,
         served::hosts,
-        services.reports,
+        services.reports(),
         commandBytesMax,
         new CrossOrigin(settings.api().origins()));
   }

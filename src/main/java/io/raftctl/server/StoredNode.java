@@ -30,16 +30,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Starts the production node on its data directory.
-///
-/// @param faults the faults of the disk and the clock, if the node was started with `--faults`
-record StoredNode(
-    Node node, NodeSettings settings, @Nullable MachineFaults faults, StateMachine machine)
-    implements NodeServer.NodeStarter {
+final class StoredNode implements NodeServer.NodeStarter {
   /// The year 2020. A clock that was never set still gives a high revision.
   private static final long CLOCK_SECONDS_MIN = 1_600_000_000;
 
   /// The year 2223. Revisions stay below 2^53, up to which jq and JavaScript read numbers exactly.
   private static final long CLOCK_SECONDS_MAX = 8_000_000_000L;
+
+  private final Node node;
+  private final NodeSettings settings;
+  private final @Nullable MachineFaults faults;
+  private final StateMachine machine;
+
+  /// @param faults the faults of the disk and the clock, if the node was started with `--faults`
+  StoredNode(
+      Node node, NodeSettings settings, @Nullable MachineFaults faults, StateMachine machine) {
+    this.node = node;
+    this.settings = settings;
+    this.faults = faults;
+    this.machine = machine;
+  }
 
   @Override
   public void start(Transport transport, NodeListener listener, Consumer<Runnable> taken) {

@@ -7,7 +7,15 @@ import java.time.Duration;
 
 /// Runs brief actions on the thread that serves the sockets, and each other action on a virtual
 /// thread of its own.
-record VirtualThreads(Node node, IoThread io) implements Background {
+final class VirtualThreads implements Background {
+  private final Node node;
+  private final IoThread io;
+
+  VirtualThreads(Node node, IoThread io) {
+    this.node = node;
+    this.io = io;
+  }
+
   @Override
   public long nanos() {
     return node.clock().nanos();

@@ -1,7 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// certificate. An unknown token from a cookie is ignored if its client has a certificate or needs
 /// none. With Auth on, a client without a token is the user that its certificate names, if the port
 /// allows that.
-public record AccessControl(Identities identities, Port port) {
+public final class AccessControl {
 
   /// The rules of a port.
   ///
@@ -38,52 +38,61 @@ public record AccessControl(Identities identities, Port port) {
     }
   }
 
+  private final Identities identities;
+  private final Port port;
+
+  public AccessControl(Identities identities, Port port) {
+    this.identities = identities;
+    this.port = port;
+  }
+
   /// @return the client, whose permissions include the needed role
   /// @throws RequestException if the client may not send this request
-  public Caller admit(Credentials client, ClientRole needed, Entrance entrance) {
+  public Caller admit(Credentials client, ClientRole needed, ClientApi api) {
     Permissions granted = check(client, needed);
-    return new Caller(entrance, granted, proof(client, needed, granted));
+    return new Caller(api, granted, permissionCheck(client, needed, granted));
   }
 
   /// Admits a request whose answer may contain any key or command. [Caller#current] fails once the
   /// client may no longer read all keys.
-  public Caller admitToAllKeys(Credentials client, ClientRole needed, Entrance entrance) {
-    Caller admitted = admit(client, needed, entrance);
+  public Caller admitToAllKeys(Credentials client, ClientRole needed, ClientApi api) {
+    Caller admitted = admit(client, needed, api);
     admitted.requireAllKeys();
     return new Caller(
-        entrance,
+        api,
         admitted.permissions(),
         use -> {
-          Permissions now = admitted.proof().permissions(use);
-          new Caller(entrance, now).requireAllKeys();
+          Permissions now = admitted.permissionCheck().permissions(use);
+          new Caller(api, now).requireAllKeys();
           return now;
         });
   }
 
   /// Admits a stream of watches or renewals. As in etcd, it opens even without a valid user, and
   /// each of its requests is checked.
-  public Caller admitStream(Credentials client, ClientRole needed, Entrance entrance) {
+  public Caller admitStream(Credentials client, ClientRole needed, ClientApi api) {
     try {
-      return admit(client, needed, entrance);
+      return admit(client, needed, api);
     } catch (RequestException refusal) {
       if (refusal.refusal() == null) {
         throw refusal;
       }
-      return new Caller(entrance, Permissions.NONE, proof(client, needed, Permissions.NONE));
+      return new Caller(api, Permissions.NONE, permissionCheck(client, needed, Permissions.NONE));
     }
   }
 
   public Permissions check(Credentials client, ClientRole needed) {
-    return proof(client, needed, Permissions.NONE).permissions(Proof.Use.NEW);
+    return permissionCheck(client, needed, Permissions.NONE).permissions(PermissionCheck.Use.NEW);
   }
 
   /// @param admitted the permissions at the arrival of the request
-  private Proof proof(Credentials client, ClientRole needed, Permissions admitted) {
+  private PermissionCheck permissionCheck(
+      Credentials client, ClientRole needed, Permissions admitted) {
     return use -> {
       Permissions now =
-          use == Proof.Use.RENEWAL
+          use == PermissionCheck.Use.RENEWAL
               ? forRenewal(client, admitted)
-              : permissions(client, use == Proof.Use.NEW ? null : admitted);
+              : permissions(client, use == PermissionCheck.Use.NEW ? null : admitted);
       now.require(needed);
       return now;
     };
@@ -93,7 +102,8 @@ public record AccessControl(Identities identities, Port port) {
     try {
       return permissions(client, admitted);
     } catch (RequestException refusal) {
-      if (refusal.refusal() != Refusal.USER_EMPTY && refusal.refusal() != Refusal.INVALID_LOGIN) {
+      if (refusal.refusal() != EtcdError.USER_EMPTY
+          && refusal.refusal() != EtcdError.INVALID_LOGIN) {
         throw refusal;
       }
       return withoutAuth(client);
@@ -101,8 +111,8 @@ public record AccessControl(Identities identities, Port port) {
   }
 
   /// Admits a request that needs no user even with Auth on, such as a login or a probe.
-  public Caller admitWithoutUser(Credentials client, Entrance entrance) {
-    Proof proof =
+  public Caller admitWithoutUser(Credentials client, ClientApi api) {
+    PermissionCheck permissionCheck =
         _ -> {
           if (hasAccessToken(client)) {
             var _ = permissions(client, Permissions.NONE);
@@ -111,7 +121,7 @@ public record AccessControl(Identities identities, Port port) {
           }
           return Permissions.NONE;
         };
-    return new Caller(entrance, proof.permissions(Proof.Use.NEW), proof);
+    return new Caller(api, permissionCheck.permissions(PermissionCheck.Use.NEW), permissionCheck);
   }
 
   /// @throws RequestException if the port needs credentials, and the client has no certificate
@@ -175,7 +185,7 @@ public record AccessControl(Identities identities, Port port) {
           : identities.ofLogin(login, admitted == null);
     }
     if (certificate == null || !port.namesUsers) {
-      throw new RequestException(Refusal.withoutUser());
+      throw new RequestException(EtcdError.withoutUser());
     }
     return identities
         .ofUser(certificate.commonName())

@@ -3,8 +3,8 @@ package io.raftctl.service;
 import io.raftctl.api.Address;
 import io.raftctl.api.CommandSize;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
@@ -22,22 +22,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether a request may reach the node, by its client's permissions, its size and its
-/// keys. Every entrance passes here, so a new rule is one change in this file. Any thread may call.
+/// keys. Every API passes here, so a new rule is one change in this file. Any thread may call.
 ///
 /// [#admit] runs on any node when a request arrives. [#admitAttempt] runs before each proposal,
 /// because permissions and keys may change while a write waits for a leader. The methods throw a
 /// [RequestException] if the request is refused.
-///
-/// @param members the known addresses
-/// @param store null if a program is the state machine
-/// @param operationsMax etcd's limit for the comparisons, or the operations of a branch
-/// @param requestBytesMax etcd's limit for a write
-public record Admission(
-    Node node,
-    Map<NodeId, Address> members,
-    @Nullable KeyValueStore store,
-    int operationsMax,
-    int requestBytesMax) {
+public final class Admission {
+  private final Node node;
+  private final Map<NodeId, Address> members;
+  private final @Nullable KeyValueStore store;
+  private final int operationsMax;
+  private final int requestBytesMax;
+
+  /// @param members the known addresses
+  /// @param store null if a program is the state machine
+  /// @param operationsMax etcd's limit for the comparisons, or the operations of a branch
+  /// @param requestBytesMax etcd's limit for a write
+  public Admission(
+      Node node,
+      Map<NodeId, Address> members,
+      @Nullable KeyValueStore store,
+      int operationsMax,
+      int requestBytesMax) {
+    this.node = node;
+    this.members = members;
+    this.store = store;
+    this.operationsMax = operationsMax;
+    this.requestBytesMax = requestBytesMax;
+  }
+
+  Map<NodeId, Address> members() {
+    return members;
+  }
+
+  @Nullable KeyValueStore store() {
+    return store;
+  }
+
   /// Admits a command for the state machine, in text or as an encoded [Request].
   public void admit(Caller caller, byte[] command) {
     checkSize(caller, command);
@@ -72,10 +93,10 @@ public record Admission(
       caller.permissions().require(ClientRole.OPERATE);
       if (node.status().members().formats() < FormatVersion.RELEASE_0_4) {
         throw new RequestException(
-            Refusal.NOT_CAPABLE.problem("alarms need release 0.4.0 on all nodes; upgrade them"));
+            EtcdError.NOT_CAPABLE.problem("alarms need release 0.4.0 on all nodes; upgrade them"));
       }
     } else if (!caller.permissions().allow(ClientRole.WRITE) && !request.isReadOnly()) {
-      throw new RequestException(Refusal.PERMISSION_DENIED);
+      throw new RequestException(EtcdError.PERMISSION_DENIED);
     }
     checkKeys(caller, request);
     byte[] command = request.isReadOnly() ? null : RequestFormat.encode(request);
@@ -101,15 +122,15 @@ public record Admission(
   }
 
   private void checkSize(Caller caller, byte[] command) {
-    if (caller.entrance() != Entrance.RAFTCTL && command.length > requestBytesMax) {
-      throw new RequestException(Refusal.REQUEST_TOO_LARGE);
+    if (caller.api() != ClientApi.RAFTCTL && command.length > requestBytesMax) {
+      throw new RequestException(EtcdError.REQUEST_TOO_LARGE);
     }
     if (command.length > commandBytesMax()) {
       throw new RequestException(Problem.tooLarge(commandBytesMax()));
     }
   }
 
-  /// The largest command of any entrance.
+  /// The largest command of any API.
   public int commandBytesMax() {
     return CommandSize.limit(requestBytesMax);
   }
@@ -137,7 +158,7 @@ public record Admission(
       String hint = "use several requests";
       String detail = "it affects %d keys, and the limit is %d; %s".formatted(count, max, hint);
       throw new RequestException(
-          Refusal.REQUEST_TOO_LARGE
+          EtcdError.REQUEST_TOO_LARGE
               .problem(detail)
               .explainedAs(
                   ErrorCode.INVALID, "the request concerns more than " + max + " keys", hint));

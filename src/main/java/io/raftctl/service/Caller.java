@@ -1,7 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Cancellation;
 import io.raftctl.service.budget.RequestMemory;
@@ -13,55 +13,57 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The client of a request, with the choices that every entrance lets it make.
+/// The client of a request, with the choices that every API lets it make.
 ///
 /// @param permissions the permissions at the arrival of the request
-/// @param proof gives the permissions at a later time
+/// @param permissionCheck gives the permissions at a later time
 /// @param denials logs a denial that does not end the call with its own code
 /// @param writeId the id that the client has given to its write, or null. Writes with the same id
 ///   are applied once, and get the same reply
 /// @param memory the part of the node's budget that the request may use
 /// @param cancellation whether the client has given up
 public record Caller(
-    Entrance entrance,
+    ClientApi api,
     Permissions permissions,
-    Proof proof,
+    PermissionCheck permissionCheck,
     Consumer<RequestException> denials,
     @Nullable RequestId writeId,
     Duration timeout,
     RequestMemory memory,
     Cancellation cancellation) {
   /// The node itself.
-  public static final Caller NODE = new Caller(Entrance.HTTP, Permissions.NODE);
+  public static final Caller NODE = new Caller(ClientApi.HTTP, Permissions.NODE);
 
   /// A caller whose permissions never change.
-  public Caller(Entrance entrance, Permissions permissions) {
-    this(entrance, permissions, _ -> permissions);
+  public Caller(ClientApi api, Permissions permissions) {
+    this(api, permissions, _ -> permissions);
   }
 
-  Caller(Entrance entrance, Permissions permissions, Proof proof) {
+  Caller(ClientApi api, Permissions permissions, PermissionCheck permissionCheck) {
     this(
-        entrance,
+        api,
         permissions,
-        proof,
+        permissionCheck,
         _ -> {},
         null,
-        entrance.timeout(),
+        api.timeout(),
         RequestMemory.UNLIMITED,
         Cancellation.NEVER);
   }
 
   public Caller withDenials(Consumer<RequestException> log) {
-    return new Caller(entrance, permissions, proof, log, writeId, timeout, memory, cancellation);
+    return new Caller(
+        api, permissions, permissionCheck, log, writeId, timeout, memory, cancellation);
   }
 
   public Caller withMemory(RequestMemory limited) {
     return new Caller(
-        entrance, permissions, proof, denials, writeId, timeout, limited, cancellation);
+        api, permissions, permissionCheck, denials, writeId, timeout, limited, cancellation);
   }
 
   public Caller withCancellation(Cancellation ofClient) {
-    return new Caller(entrance, permissions, proof, denials, writeId, timeout, memory, ofClient);
+    return new Caller(
+        api, permissions, permissionCheck, denials, writeId, timeout, memory, ofClient);
   }
 
   /// A request calls this before it takes effect or shows keys, because its keys were compared with
@@ -69,8 +71,8 @@ public record Caller(
   ///
   /// @throws RequestException if the client has other permissions now
   public void checkAgain() {
-    if (!proof.permissions(Proof.Use.RUNNING).equals(permissions)) {
-      throw new RequestException(Refusal.OLD_PERMISSIONS);
+    if (!permissionCheck.permissions(PermissionCheck.Use.RUNNING).equals(permissions)) {
+      throw new RequestException(EtcdError.OLD_PERMISSIONS);
     }
   }
 
@@ -78,12 +80,12 @@ public record Caller(
   ///
   /// @throws RequestException if the client may no longer send the request
   public Caller current() {
-    return with(entrance, proof.permissions(Proof.Use.RUNNING), proof);
+    return with(api, permissionCheck.permissions(PermissionCheck.Use.RUNNING), permissionCheck);
   }
 
   /// This caller as the client of a stream that renews leases.
   public Caller renewing() {
-    return with(entrance, permissions, _ -> proof.permissions(Proof.Use.RENEWAL));
+    return with(api, permissions, _ -> permissionCheck.permissions(PermissionCheck.Use.RENEWAL));
   }
 
   public void requireRead(KeyRange keys) {
@@ -119,9 +121,9 @@ public record Caller(
 
   /// Clients of etcd recognize the refusal by its text, so only raftctl's own get the reason.
   RequestException denied(String message, String hint) {
-    return entrance == Entrance.RAFTCTL
+    return api == ClientApi.RAFTCTL
         ? new RequestException(ErrorCode.DENIED, message, hint)
-        : new RequestException(Refusal.PERMISSION_DENIED);
+        : new RequestException(EtcdError.PERMISSION_DENIED);
   }
 
   /// Runs the next step of a stream or a long request with the [#current] permissions. The step is
@@ -132,7 +134,7 @@ public record Caller(
           .exceptionallyCompose(
               failure ->
                   RequestException.unwrap(failure) instanceof RequestException problem
-                          && problem.refusal() == Refusal.OLD_PERMISSIONS
+                          && problem.refusal() == EtcdError.OLD_PERMISSIONS
                       ? step(step)
                       : CompletableFuture.failedFuture(failure));
     } catch (RequestException refusal) {
@@ -141,11 +143,13 @@ public record Caller(
   }
 
   public Caller withWriteId(@Nullable RequestId id) {
-    return new Caller(entrance, permissions, proof, denials, id, timeout, memory, cancellation);
+    return new Caller(
+        api, permissions, permissionCheck, denials, id, timeout, memory, cancellation);
   }
 
   public Caller withTimeout(Duration limit) {
-    return new Caller(entrance, permissions, proof, denials, writeId, limit, memory, cancellation);
+    return new Caller(
+        api, permissions, permissionCheck, denials, writeId, limit, memory, cancellation);
   }
 
   /// This caller as a node that passes on the request of another client.
@@ -154,10 +158,12 @@ public record Caller(
   public Caller passingOn(String prefix) {
     UnaryOperator<Permissions> limit = all -> all.hasAllKeys() ? all.within(prefix) : all;
     return with(
-        Entrance.PASSED_ON, limit.apply(permissions), use -> limit.apply(proof.permissions(use)));
+        ClientApi.FORWARDED,
+        limit.apply(permissions),
+        use -> limit.apply(permissionCheck.permissions(use)));
   }
 
-  private Caller with(Entrance way, Permissions granted, Proof later) {
+  private Caller with(ClientApi way, Permissions granted, PermissionCheck later) {
     return new Caller(way, granted, later, denials, writeId, timeout, memory, cancellation);
   }
 }

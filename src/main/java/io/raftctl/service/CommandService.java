@@ -28,16 +28,35 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the commands of clients to this node. Every write of every entrance reaches the log
-/// through [#propose]. Any thread may call.
+/// Takes the commands of clients to this node. Every write of every API reaches the log through
+/// [#propose]. Any thread may call.
 ///
 /// A method throws a [RequestException] if [Admission] refuses the command. Otherwise it calls
 /// `done` once, as [Node#request] does.
-///
-/// @param program the program that is the state machine, or null for the built-in one
-/// @param random draws the ids that clients have not chosen
-public record CommandService(
-    Node node, Admission admission, @Nullable ExecMachine program, LongSupplier random) {
+public final class CommandService {
+
+  private final Node node;
+  private final Admission admission;
+  private final @Nullable ExecMachine program;
+  private final LongSupplier random;
+
+  /// @param program the program that is the state machine, or null for the built-in one
+  /// @param random draws the ids that clients have not chosen
+  public CommandService(
+      Node node, Admission admission, @Nullable ExecMachine program, LongSupplier random) {
+    this.node = node;
+    this.admission = admission;
+    this.program = program;
+    this.random = random;
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  public Admission admission() {
+    return admission;
+  }
 
   /// An id for the request of a client that has given none.
   public RequestId newId() {

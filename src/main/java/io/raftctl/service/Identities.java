@@ -1,7 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Node;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientRole;
@@ -118,23 +118,23 @@ public final class Identities {
       return Permissions.NODE;
     }
     if (knowsAll) {
-      throw new RequestException(Refusal.INVALID_LOGIN);
+      throw new RequestException(EtcdError.INVALID_LOGIN);
     }
     // Clients of etcd repeat a write only after they were told to log in again.
     RequestException late = RequestException.notCaughtUp();
     throw new RequestException(
-        Refusal.INVALID_LOGIN.problem().explainedAs(late.code(), late.message(), late.hint()));
+        EtcdError.INVALID_LOGIN.problem().explainedAs(late.code(), late.message(), late.hint()));
   }
 
   Permissions ofUser(String name) {
     UserTable table = users();
     UserTable.User user = table.users().get(name);
     if (name.isEmpty()) {
-      throw new RequestException(Refusal.withoutUser());
+      throw new RequestException(EtcdError.withoutUser());
     }
     if (user == null) {
       throw new RequestException(
-          Refusal.PERMISSION_DENIED
+          EtcdError.PERMISSION_DENIED
               .problem()
               .explainedAs(
                   ErrorCode.DENIED,

@@ -2,8 +2,8 @@ package io.raftctl.service;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Cancellation;
 import io.raftctl.node.Node;
@@ -58,7 +58,7 @@ public final class LeaderForwarder {
   @FunctionalInterface
   public interface Remote<A> {
     /// The future fails with [ErrorCode#UNAVAILABLE] if the request has not left this node, and
-    /// with [Refusal#CONNECTION_LOST] if the leader has not answered. It may be cancelled.
+    /// with [EtcdError#CONNECTION_LOST] if the leader has not answered. It may be cancelled.
     CompletableFuture<A> send(Forwarding forwarding);
   }
 
@@ -122,7 +122,7 @@ public final class LeaderForwarder {
       Cancellation cancellation = caller.cancellation();
       if (hasWaited ? !cancellation.allowsRetry() : cancellation.isCancelled()) {
         result.completeExceptionally(
-            isInDoubt ? new RequestException(Refusal.TIMED_OUT) : RequestException.dropped());
+            isInDoubt ? new RequestException(EtcdError.TIMED_OUT) : RequestException.dropped());
         return;
       }
       Duration left = left();
@@ -132,10 +132,10 @@ public final class LeaderForwarder {
       }
       try {
         NodeStatus now = node.status();
-        caller.entrance().requireVoter(now);
+        caller.api().requireVoter(now);
         NodeId leader = now.leader();
         CompletableFuture<A> attempt;
-        if (remote == null || leader == null || now.leads() || !caller.entrance().passesOn()) {
+        if (remote == null || leader == null || now.leads() || !caller.api().forwards()) {
           CompletableFuture<A> reply = new CompletableFuture<>();
           local.run(left, reply, answer -> reply.completeExceptionally(problem(answer)));
           attempt = reply;
@@ -157,7 +157,7 @@ public final class LeaderForwarder {
     }
 
     private boolean isForwardedWrite() {
-      return writes && caller.entrance() == Entrance.PASSED_ON;
+      return writes && caller.api() == ClientApi.FORWARDED;
     }
 
     private boolean isRepeatable() {
@@ -181,12 +181,12 @@ public final class LeaderForwarder {
     private RequestException problem(Answer answer) {
       return switch (answer) {
         case Answer.Unavailable _ when node.halted() != null ->
-            new RequestException(Refusal.STOPPED);
+            new RequestException(EtcdError.STOPPED);
         case Answer.Unavailable(_, boolean isFull) when isFull ->
-            new RequestException(Refusal.NO_SPACE);
+            new RequestException(EtcdError.NO_SPACE);
         case Answer.Denied(String reason, String hint) ->
-            new RequestException(Refusal.NOT_CAPABLE.problem(reason + "; " + hint));
-        case Answer.Indeterminate _ -> new RequestException(Refusal.TIMED_OUT);
+            new RequestException(EtcdError.NOT_CAPABLE.problem(reason + "; " + hint));
+        case Answer.Indeterminate _ -> new RequestException(EtcdError.TIMED_OUT);
         default -> RequestException.of(answer, members);
       };
     }
@@ -211,7 +211,7 @@ public final class LeaderForwarder {
       isInDoubt |= writes && (problem == null || problem.code() == ErrorCode.INDETERMINATE);
       if (isInDoubt
           && problem != null
-          && (problem.isDenial() || problem.refusal() == Refusal.OLD_PERMISSIONS)) {
+          && (problem.isDenial() || problem.refusal() == EtcdError.OLD_PERMISSIONS)) {
         timeOut(); // The refusal would say that the write was not applied.
       } else if (isForwardedWrite() || !mayTryAgain(failure)) {
         result.completeExceptionally(failure);
@@ -228,7 +228,7 @@ public final class LeaderForwarder {
         return failure instanceof CancellationException;
       }
       return switch (problem.code()) {
-        case NOT_LEADER -> remote == null || caller.entrance().passesOn();
+        case NOT_LEADER -> remote == null || caller.api().forwards();
         case UNAVAILABLE -> problem.refusal() == null;
         case INDETERMINATE -> isRepeatable();
         default -> false;
@@ -236,7 +236,7 @@ public final class LeaderForwarder {
     }
 
     private void timeOut() {
-      Problem late = Refusal.TIMED_OUT.problem();
+      Problem late = EtcdError.TIMED_OUT.problem();
       result.completeExceptionally(
           new RequestException(
               writes

@@ -1,7 +1,7 @@
 package io.raftctl.service;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.security.ClientRole;
 import io.raftctl.statemachine.access.UserTable;
 import io.raftctl.store.request.Bytes;
@@ -87,7 +87,7 @@ public record Permissions(
               ? "use a user with the role root; a certificate must allow the request too"
               : "use a certificate with --role " + role;
       throw new RequestException(
-          Refusal.PERMISSION_DENIED.problem().explainedAs(ErrorCode.DENIED, message, hint));
+          EtcdError.PERMISSION_DENIED.problem().explainedAs(ErrorCode.DENIED, message, hint));
     }
     throw new RequestException(
         ErrorCode.DENIED, message, "use a certificate or a token with --role " + needed.text());

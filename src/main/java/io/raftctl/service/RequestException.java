@@ -2,8 +2,8 @@ package io.raftctl.service;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.api.RequestId;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
@@ -29,7 +29,7 @@ public final class RequestException extends RuntimeException {
     this(new Problem(code, oneLine(message), hint));
   }
 
-  public RequestException(Refusal refusal) {
+  public RequestException(EtcdError refusal) {
     this(refusal.problem());
   }
 
@@ -198,8 +198,8 @@ public final class RequestException extends RuntimeException {
   /// Whether the client was refused because of its identity or its permissions. An expired login
   /// does not count, because its client logs in again.
   public boolean isDenial() {
-    return (code() == ErrorCode.DENIED && refusal() != Refusal.INVALID_LOGIN)
-        || refusal() == Refusal.USER_EMPTY;
+    return (code() == ErrorCode.DENIED && refusal() != EtcdError.INVALID_LOGIN)
+        || refusal() == EtcdError.USER_EMPTY;
   }
 
   public String message() {
@@ -212,7 +212,7 @@ public final class RequestException extends RuntimeException {
   }
 
   /// The refusal that clients of etcd know for this problem; null if there is none.
-  public @Nullable Refusal refusal() {
-    return problem.refusal();
+  public @Nullable EtcdError refusal() {
+    return problem.etcdError();
   }
 }

@@ -2,8 +2,8 @@ package io.raftctl.service;
 
 import java.util.function.Function;
 
-/// Takes the requests of one stream of a client. The entrance passes the first request on by
-/// itself, and each further one after [ReplyStream#requestNext].
+/// Takes the requests of one stream of a client. The API passes the first request on by itself, and
+/// each further one after [ReplyStream#requestNext].
 public interface RequestStream<Q> {
   void onRequest(Q request);
 
@@ -13,7 +13,7 @@ public interface RequestStream<Q> {
   /// The client takes replies again ([ReplyStream#isReady]).
   void onReady();
 
-  /// The client is gone, or the entrance has ended the stream.
+  /// The client is gone, or the API has ended the stream.
   void onCancel();
 
   /// The same stream, for requests in another form.

@@ -1,5 +1,5 @@
-/// The decisions about a client's request, made once for all entrances: who may send it, how large
-/// it may be, whether there is room, where the leader is, and what may be repeated.
+/// The decisions about a client's request, made once for all APIs: who may send it, how large it
+/// may be, whether there is room, where the leader is, and what may be repeated.
 ///
 /// ```
 /// /v1   stream   Rpc        /kv   /v3   etcd's gRPC   relay       server: decode, encode
@@ -12,7 +12,7 @@
 /// ```
 ///
 /// Read [Admission] first, then [CommandService]. [AccessControl] makes a [Caller] from a client's
-/// credentials. [Entrance] lists the differences between the entrances. Each failure is a
+/// credentials. [ClientApi] lists the differences between the APIs. Each failure is a
 /// [RequestException].
 ///
 /// The packages below `service` import no type of gRPC, Netty, protobuf or JSON. This package and

@@ -18,23 +18,47 @@ public final class MessageCounts {
   private final Map<NodeId, OfPeer> peers = new ConcurrentHashMap<>();
 
   /// Sent messages.
-  public final LongAdder sent = new LongAdder();
+  private final LongAdder sent = new LongAdder();
 
   /// Messages that were delivered to this node.
-  public final LongAdder received = new LongAdder();
+  private final LongAdder received = new LongAdder();
 
   /// Messages that were dropped because the link was cut on purpose.
-  public final LongAdder droppedByFault = new LongAdder();
+  private final LongAdder droppedByFault = new LongAdder();
 
   /// Messages that were dropped because the peer was unreachable or too slow.
-  public final LongAdder droppedByQueue = new LongAdder();
+  private final LongAdder droppedByQueue = new LongAdder();
 
   /// The round trip times to the peers.
-  public final RoundTrips roundTrips = new RoundTrips();
+  private final RoundTrips roundTrips = new RoundTrips();
 
   /// Streams that this node refused, such as from another cluster, from a removed node, to a wrong
   /// address, or with a malformed message.
-  public final LongAdder refused = new LongAdder();
+  private final LongAdder refused = new LongAdder();
+
+  public LongAdder sent() {
+    return sent;
+  }
+
+  public LongAdder received() {
+    return received;
+  }
+
+  public LongAdder droppedByFault() {
+    return droppedByFault;
+  }
+
+  public LongAdder droppedByQueue() {
+    return droppedByQueue;
+  }
+
+  public RoundTrips roundTrips() {
+    return roundTrips;
+  }
+
+  public LongAdder refused() {
+    return refused;
+  }
 
   public OfPeer of(NodeId peer) {
     return peers.computeIfAbsent(

@@ -7,16 +7,17 @@ import org.junit.jupiter.api.Test;
 class ProblemTest {
   @Test
   void reasonSurvivesOtherWordsInTheMessage() {
-    Problem sent = Refusal.INVALID_LOGIN.problem().explainedAs(ErrorCode.DENIED, "other words", "");
+    Problem sent =
+        EtcdError.INVALID_LOGIN.problem().explainedAs(ErrorCode.DENIED, "other words", "");
 
     assertThat(sent.toJson().getString("reason")).isEqualTo("invalid-login");
-    assertThat(Problem.fromJson(sent.toJson()).refusal()).isEqualTo(Refusal.INVALID_LOGIN);
+    assertThat(Problem.fromJson(sent.toJson()).etcdError()).isEqualTo(EtcdError.INVALID_LOGIN);
   }
 
   @Test
   void messageOfAnEarlierReleaseStillNamesTheReason() {
     var old = JsonData.of("code", "denied").and("message", "invalid auth token");
 
-    assertThat(Problem.fromJson(old).refusal()).isEqualTo(Refusal.INVALID_LOGIN);
+    assertThat(Problem.fromJson(old).etcdError()).isEqualTo(EtcdError.INVALID_LOGIN);
   }
 }

@@ -1,5 +1,8 @@
 package io.raftctl.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the imports of the product, and each rule on a sample that breaks it.
 @Slow
@@ -47,6 +51,26 @@ class ArchitectureTest {
   void checkedClassesAreThoseOfTheProduct() {
     assertThat(OURS.contain("io.raftctl.cli.Main")).isTrue();
     assertThat(OURS.contain(ArchitectureTest.class)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"lab.cluster", "lab.simulation", "lab.testraft", "service"})
+  void subpackagesHaveNoCircularImports(String parent) {
+    JavaClasses classes = OURS.that(resideInAPackage("io.raftctl." + parent + ".."));
+    slices().matching("io.raftctl.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  @Test
+  void noInstanceFieldIsPublic() {
+    fields()
+        .that()
+        .areNotStatic()
+        .and()
+        .areDeclaredInClassesThat()
+        .resideOutsideOfPackage("io.raftctl.proto..")
+        .should()
+        .notBePublic()
+        .check(OURS);
   }
 
   /// A real node cannot import the simulator, by the rule for layers. So no flag, variable or file

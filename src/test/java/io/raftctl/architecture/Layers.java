@@ -49,7 +49,7 @@ final class Layers {
     DIRECT.put("lab.repl", List.of("lab.script"));
     DIRECT.put("lab.scenario", List.of("lab.script", "lab.simulation"));
     DIRECT.put("lab.learn", List.of("lab.scenario"));
-    DIRECT.put("lab.trial", List.of("api", "lab.linearizability"));
+    DIRECT.put("lab.testraft", List.of("api", "lab.linearizability"));
     DIRECT.put("lab.torture", List.of("lab.cluster", "client.store", "lab.linearizability"));
 
     // Only the main class, which is outside of all layers, imports the command line.
@@ -61,7 +61,7 @@ final class Layers {
             "lab.learn",
             "lab.benchmark",
             "lab.torture",
-            "lab.trial",
+            "lab.testraft",
             "lab.page"));
   }
 

@@ -53,7 +53,7 @@ class ActionOptionsTest {
           "snapshot restore a | --data-dir --id --cluster --keep-revision --drop-tokens",
           "snapshot verify a |",
           "snapshot ls |",
-          "scenario run split-vote | --processes --story --without --trace --page --open",
+          "scenario run split-vote | --processes --story --without --trace --report --open",
           "scenario ls | --pages",
           "scenario show split-vote |",
           "local-cluster ls |",

@@ -74,9 +74,9 @@ class CheckCommandTest {
 
   @Test
   void requestedPageOfALinearizableHistoryReplacesAnEarlierCounterexample() {
-    shell.run("check", "--html", "page.html", "bad.jsonl");
+    shell.run("check", "--report", "page.html", "bad.jsonl");
 
-    Run run = shell.run("check", "-o", "json", "--html", "page.html", "good.jsonl");
+    Run run = shell.run("check", "-o", "json", "--report", "page.html", "good.jsonl");
 
     assertThat(run.code()).isEqualTo(ExitCode.DONE);
     assertThat(Path.of(run.json().getString("page")))
@@ -88,7 +88,7 @@ class CheckCommandTest {
 
   @Test
   void jsonHasTheCounterexample() {
-    Run run = shell.run("check", "-o", "json", "--html", "page.html", "bad.jsonl");
+    Run run = shell.run("check", "-o", "json", "--report", "page.html", "bad.jsonl");
     assertThat(run.json().getString("verdict")).isEqualTo("not linearizable");
     assertThat(run.json().getArray("prefix")).hasSize(3);
     assertThat(run.json().getObject("unexplained").getString("operation"))
@@ -265,12 +265,12 @@ class CheckCommandTest {
   /// The verdict does not depend on the page.
   @Test
   void verdictIsReportedWithoutAPage() {
-    Run run = shell.run("check", "--html", "no/such/folder.html", "bad.jsonl");
+    Run run = shell.run("check", "--report", "no/such/folder.html", "bad.jsonl");
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(run.out()).startsWith("not linearizable: ").doesNotContain("in a browser");
     assertThat(run.err())
         .contains(
-            "folder.html: there is no such file or directory; choose another file with --html")
+            "folder.html: there is no such file or directory; choose another file with --report")
         .hasLineCount(1);
   }
 
@@ -305,8 +305,8 @@ class CheckCommandTest {
   void pageNeverOverwritesTheHistory() throws Exception {
     Files.createSymbolicLink(folder.resolve("bad.jsonl.html"), Path.of("bad.jsonl"));
     String message = "the page would overwrite the history bad.jsonl";
-    assertRefused(ExitCode.USAGE, message, "--html", "bad.jsonl", "bad.jsonl");
-    assertRefused(ExitCode.USAGE, message, "--html", "./bad.jsonl", "bad.jsonl");
+    assertRefused(ExitCode.USAGE, message, "--report", "bad.jsonl", "bad.jsonl");
+    assertRefused(ExitCode.USAGE, message, "--report", "./bad.jsonl", "bad.jsonl");
     assertRefused(ExitCode.USAGE, message, "bad.jsonl");
     assertThat(folder.resolve("bad.jsonl")).hasContent(BAD);
   }

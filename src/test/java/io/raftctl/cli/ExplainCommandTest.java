@@ -38,7 +38,7 @@ class ExplainCommandTest {
   @BeforeAll
   static void recordRuns() {
     for (String story : new String[] {"stale-leader", "split-vote", "figure-8"}) {
-      Run run = run("scenario run " + story + " --page " + story + ".html");
+      Run run = run("scenario run " + story + " --report " + story + ".html");
       assertThat(run.code()).isEqualTo(ExitCode.DONE);
     }
   }
@@ -84,7 +84,7 @@ class ExplainCommandTest {
   @Test
   void entryStaysCommittedWhenAllNodesRestart() throws IOException {
     Files.writeString(folder.resolve("restart.raft"), "put k v\nkill all\nstart all\nsleep 10ms\n");
-    assertThat(run("scenario run restart.raft --page restart.html").code())
+    assertThat(run("scenario run restart.raft --report restart.html").code())
         .isEqualTo(ExitCode.DONE);
 
     assertThat(run("explain index 2 --from restart.html").out()).contains("It is committed, so");

@@ -49,7 +49,7 @@ class PageBrowserTest {
 
   @Test
   void keysLeadThroughTheRun() {
-    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--page", "page.html");
+    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.press(Keys.HOME);
@@ -81,7 +81,7 @@ class PageBrowserTest {
     Files.writeString(
         folder.resolve("markup.raft"),
         "# %1$s\n\n# It says %1$s\nput k '%1$s'\nget k\n".formatted(MARKUP));
-    run(ExitCode.DONE, "scenario", "run", "markup.raft", "--page", "page.html");
+    run(ExitCode.DONE, "scenario", "run", "markup.raft", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.press(Keys.END);
@@ -96,7 +96,7 @@ class PageBrowserTest {
   @LongRun
   void pageWithoutEventsSaysWhatToDo() throws IOException {
     Files.writeString(folder.resolve("empty.raft"), "");
-    run(ExitCode.DONE, "scenario", "run", "empty.raft", "--page", "page.html");
+    run(ExitCode.DONE, "scenario", "run", "empty.raft", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.awaitText("#sentence", "Nothing happened");
@@ -108,7 +108,7 @@ class PageBrowserTest {
   @Test
   @LongRun
   void incompletePageSaysSoAndHasNoButtons() throws IOException {
-    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--page", "page.html");
+    run(ExitCode.DONE, "scenario", "run", "stale-leader", "--report", "page.html");
     String page = Files.readString(folder.resolve("page.html"));
     int events = page.indexOf("\"events\"");
     Files.writeString(folder.resolve("cut.html"), page.substring(0, events + 1000));
@@ -129,7 +129,7 @@ class PageBrowserTest {
   @Test
   @LongRun
   void sevenNodesHaveRoomOnAPhone() {
-    run(ExitCode.DONE, "simulate", "--seed", "11", "--nodes", "7", "--page", "page.html");
+    run(ExitCode.DONE, "simulate", "--seed", "11", "--nodes", "7", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       resize(browser, 390, 844);
       open(browser, "page.html");
@@ -151,7 +151,7 @@ class PageBrowserTest {
   @LongRun
   void disconnectedNodesDoNotHideTheReasons() throws IOException {
     Files.writeString(folder.resolve("down.raft"), "wait leader\nkill 2\nkill 3\nsleep 1s\n");
-    run(ExitCode.DONE, "scenario", "run", "down.raft", "--page", "page.html");
+    run(ExitCode.DONE, "scenario", "run", "down.raft", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.press(Keys.END);
@@ -182,7 +182,7 @@ class PageBrowserTest {
         {"fault": "MARKUP", "begin": 2, "end": 4}
         """
             .replace("MARKUP", MARKUP));
-    run(ExitCode.NEGATIVE, "check", "history.jsonl", "--html", "page.html");
+    run(ExitCode.NEGATIVE, "check", "history.jsonl", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.awaitText("#sentence", "Not linearizable: no order of the operations on key <img");
@@ -209,7 +209,7 @@ class PageBrowserTest {
         {"client": 1, "f": "put", "in": 1, "call": 1, "return": 2}
         {"client": 2, "f": "get", "out": 7, "call": 3, "return": 4}
         """);
-    run(ExitCode.NEGATIVE, "check", "history.jsonl", "--html", "page.html");
+    run(ExitCode.NEGATIVE, "check", "history.jsonl", "--report", "page.html");
     try (Browser browser = Browser.start()) {
       open(browser, "page.html");
       browser.awaitText("#chart", "get -> 7");

@@ -285,7 +285,7 @@ class ScenarioCommandTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--trace", "--page"})
+  @ValueSource(strings = {"--trace", "--report"})
   void outputNeverOverwritesTheScript(String option) throws Exception {
     Path script = Files.writeString(folder.resolve("mine.raft"), "wait leader\n");
     Run run = shell().run("scenario", "run", "mine.raft", option, "./mine.raft");
@@ -300,7 +300,7 @@ class ScenarioCommandTest {
     Files.writeString(
         folder.resolve("mine.raft"),
         "# A <title>\n\nnodes 3\nput a 1\n# Now it\n# fails.\nkill leader\nget none\n");
-    Run run = shell().run("scenario", "run", "mine.raft", "--page", "mine.html");
+    Run run = shell().run("scenario", "run", "mine.raft", "--report", "mine.html");
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(Files.readString(folder.resolve("mine.html")))
         .contains("{\"title\":\"A \\u003ctitle>\",\"events\":[")
@@ -315,7 +315,7 @@ class ScenarioCommandTest {
   @Test
   void pageDoesNotAdviseToRepeatADeniedRequest() throws Exception {
     Files.writeString(folder.resolve("mine.raft"), "remove-node all\nexpect exit 5\n");
-    Run run = shell().run("scenario", "run", "mine.raft", "--page", "mine.html");
+    Run run = shell().run("scenario", "run", "mine.raft", "--report", "mine.html");
     assertThat(run.code()).isEqualTo(ExitCode.DONE);
     assertThat(shell().run("explain", "request", "1", "--from", "mine.html").out())
         .contains("Exit code 5: ")
@@ -325,14 +325,14 @@ class ScenarioCommandTest {
   @Test
   void scriptThatStartsNoClusterLeavesNoPage() throws Exception {
     Files.writeString(folder.resolve("mine.raft"), "nodes 99\n");
-    Run run = shell().run("scenario", "run", "mine.raft", "--page", "mine.html");
+    Run run = shell().run("scenario", "run", "mine.raft", "--report", "mine.html");
     assertThat(run.code()).isEqualTo(ExitCode.USAGE);
     assertThat(folder.resolve("mine.html")).doesNotExist();
   }
 
   @Test
   void unwritablePageIsReportedBeforeTheRun() {
-    Run run = shell().run("scenario", "run", "split-vote", "--page", "none/page.html");
+    Run run = shell().run("scenario", "run", "split-vote", "--report", "none/page.html");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.out()).isEmpty();
     assertThat(run.err()).contains("none/page.html: there is no directory ").hasLineCount(1);
@@ -347,8 +347,8 @@ class ScenarioCommandTest {
         "run none | there is no file and no scenario 'none'",
         "play x | scenario: unknown action 'play'; use run, ls or show",
         "run split-vote --processes --trace t | --trace needs a simulated cluster",
-        "run split-vote --processes --page p | --page needs a simulated cluster",
-        "run split-vote --trace t --page t | --trace and --page name the same file",
+        "run split-vote --processes --report p | --report needs a simulated cluster",
+        "run split-vote --trace t --report t | --trace and --report name the same file",
         "run stale-leader --processes | 'stale-leader' runs on simulated nodes only"
       })
   void wrongArgumentsAreRefused(String arguments, String message) {
@@ -369,7 +369,7 @@ class ScenarioCommandTest {
   @Test
   void failedScriptDecidesTheExitCodeEvenIfThePageCannotBeWritten() {
     Shell reading = shell().reading("get none\n");
-    Run run = reading.run("scenario", "run", "-", "--page", "/dev/full");
+    Run run = reading.run("scenario", "run", "-", "--report", "/dev/full");
     assertThat(run.code()).isEqualTo(ExitCode.NEGATIVE);
     assertThat(run.err())
         .startsWith("raftctl: there is no key 'none'")

@@ -130,7 +130,7 @@ class SimulateCommandTest {
   void pageHasTheEventsOfTheSeed(@TempDir Path folder) throws IOException {
     Shell there = new Shell(InputStream.nullInputStream(), Map.of(), folder);
     Run run =
-        there.run("simulate", "--seed", "7", "--nodes", "3", "--page", "p.html", "-o", "json");
+        there.run("simulate", "--seed", "7", "--nodes", "3", "--report", "p.html", "-o", "json");
 
     assertThat(run.json().getString("traceHash")).isEqualTo(trace("--seed", "7", "--nodes", "3"));
     assertThat(Files.readString(folder.resolve("p.html")))
@@ -183,8 +183,8 @@ class SimulateCommandTest {
         "--trace t             | --trace needs a single seed; use --seed alone",
         "--seed 1 --time 1s --trace t | --trace needs a single seed; use --seed alone",
         "--seed 1 --seeds 2    | --seed and --seeds exclude each other; use one of them",
-        "--page p              | --page needs a single seed; use --seed alone",
-        "--seed 1 --page t --history t | --history and --page name the same file; give each",
+        "--report p              | --report needs a single seed; use --seed alone",
+        "--seed 1 --report t --history t | --history and --report name the same file; give each",
         "--seed 1 --trace t --history t | --trace and --history name the same file; give each",
         "--seed 1 --trace t --history ./t | --trace and --history name the same file; give each",
         "--seeds 2 --time 1s   | --seeds and --time exclude each other; use one of them",

@@ -52,7 +52,7 @@ class AccessControlTest {
 
   private void logAct(Credentials client, Permissions granted, String request, String details) {
     RequestReports.Running report = new RequestReports(log::add).begin(request, "", client);
-    var _ = report.admitted(new Caller(Entrance.RAFTCTL, granted));
+    var _ = report.admitted(new Caller(ClientApi.RAFTCTL, granted));
     report.logAct(request, details);
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.ClientRole;
 import io.raftctl.server.TestNodes;
@@ -31,7 +31,7 @@ class AdmissionTest {
 
   private static void check(Permissions client, Request request) {
     new Admission(TestNodes.starting(new NodeId("1")), Map.of(), null, 128, 1 << 20)
-        .admit(new Caller(Entrance.ETCD, client), request);
+        .admit(new Caller(ClientApi.ETCD, client), request);
   }
 
   private static void assertAllowed(Permissions client, Request request) {
@@ -42,7 +42,7 @@ class AdmissionTest {
     assertThatThrownBy(() -> check(client, request))
         .isInstanceOfSatisfying(
             RequestException.class,
-            problem -> assertThat(problem.refusal()).isEqualTo(Refusal.PERMISSION_DENIED));
+            problem -> assertThat(problem.refusal()).isEqualTo(EtcdError.PERMISSION_DENIED));
   }
 
   @Test

@@ -77,7 +77,8 @@ class UserAccessTest {
     try {
       new Admission(node, Map.of(), new KeyValueStore(), 128, 1 << 20)
           .admit(
-              plain.admit(client, ClientRole.WRITE, Entrance.RAFTCTL), Bytes.of(command).toArray());
+              plain.admit(client, ClientRole.WRITE, ClientApi.RAFTCTL),
+              Bytes.of(command).toArray());
       return true;
     } catch (RequestException refusal) {
       assertThat(refusal.isDenial()).isTrue();
@@ -121,7 +122,7 @@ class UserAccessTest {
         .isEqualTo("user ann");
     assertThatThrownBy(() -> port(true, false).check(with(token("ann")), ClientRole.READ))
         .hasMessageContaining("a certificate or a token");
-    assertThatThrownBy(() -> port(true, false).admitWithoutUser(with(null), Entrance.ETCD))
+    assertThatThrownBy(() -> port(true, false).admitWithoutUser(with(null), ClientApi.ETCD))
         .hasMessageContaining("a certificate or a token");
   }
 
@@ -138,7 +139,7 @@ class UserAccessTest {
   @Test
   void loginLastsWhileItIsUsedAndAStreamOutlastsIt() {
     Credentials ann = with(token("ann"));
-    Caller stream = plain.admit(ann, ClientRole.READ, Entrance.ETCD);
+    Caller stream = plain.admit(ann, ClientRole.READ, ClientApi.ETCD);
     for (int i = 0; i < 3; i++) {
       now = now.plusSeconds(299);
       assertThat(maySubmit(ann, "put app/a 1")).isTrue();
@@ -165,7 +166,7 @@ class UserAccessTest {
     Credentials changed = with(ann.replace(".616e6e.", ".726f6f74."));
     assertThatThrownBy(() -> plain.check(changed, ClientRole.READ))
         .hasMessage("invalid auth token");
-    Caller stream = plain.admit(with(ann), ClientRole.READ, Entrance.ETCD);
+    Caller stream = plain.admit(with(ann), ClientRole.READ, ClientApi.ETCD);
     change(new UserChange(UserChange.Kind.USER_PASSWD, "ann").withSecret("another hash"));
 
     assertThatThrownBy(() -> plain.check(with(ann), ClientRole.READ))
@@ -177,8 +178,8 @@ class UserAccessTest {
 
   @Test
   void requestFailsOnlyIfThePermissionsOfItsOwnUserChange() {
-    Caller ann = plain.admit(with(token("ann")), ClientRole.READ, Entrance.ETCD);
-    Caller root = plain.admit(with(token("root")), ClientRole.READ, Entrance.ETCD);
+    Caller ann = plain.admit(with(token("ann")), ClientRole.READ, ClientApi.ETCD);
+    Caller root = plain.admit(with(token("root")), ClientRole.READ, ClientApi.ETCD);
     change(TestUsers.grant(KeyGrant.Kind.WRITE, "app/", "app0"));
 
     root.checkAgain();
@@ -192,7 +193,7 @@ class UserAccessTest {
         new AccessChange.CreateToken(
             new AccessToken(
                 Tokens.hash(token), "", List.of("metrics"), "", now.toEpochMilli() + 1000)));
-    Caller scraper = plain.admit(with(token), ClientRole.METRICS, Entrance.RAFTCTL);
+    Caller scraper = plain.admit(with(token), ClientRole.METRICS, ClientApi.RAFTCTL);
 
     assertThatThrownBy(() -> plain.check(with(token), ClientRole.READ))
         .hasMessageContaining("needs the role 'read'");
@@ -224,12 +225,12 @@ class UserAccessTest {
 
   @Test
   void renewalWithoutALoginStillNeedsTheCredentialsOfItsPort() {
-    Caller forged = port(true, true).admitStream(with("login.x"), ClientRole.WRITE, Entrance.ETCD);
+    Caller forged = port(true, true).admitStream(with("login.x"), ClientRole.WRITE, ClientApi.ETCD);
     assertThatThrownBy(forged.renewing()::current).hasMessageContaining("a certificate or a token");
 
     Credentials ann = with(token("ann"));
     now = now.plusSeconds(301);
-    Caller expired = port(true, true).admitStream(ann, ClientRole.WRITE, Entrance.ETCD);
+    Caller expired = port(true, true).admitStream(ann, ClientRole.WRITE, ClientApi.ETCD);
     assertThat(expired.renewing().current().permissions().user()).isEqualTo("ann");
   }
 
@@ -254,7 +255,7 @@ class UserAccessTest {
 
     assertThatThrownBy(() -> plain.check(ann, ClientRole.WRITE))
         .hasMessageContaining("has not caught up")
-        .extracting(it -> GrpcProblems.encode(it, Entrance.ETCD).getMessage())
+        .extracting(it -> GrpcProblems.encode(it, ClientApi.ETCD).getMessage())
         .isEqualTo("UNAUTHENTICATED: etcdserver: invalid auth token");
   }
 
@@ -277,9 +278,9 @@ class UserAccessTest {
     Credentials most = certificate("bob", ClientRole.WRITE, ClientRole.OPERATE);
     Credentials all = certificate("bob", ClientRole.values());
 
-    UserService.requireRoot(port.admit(all, ClientRole.READ, Entrance.ETCD));
+    UserService.requireRoot(port.admit(all, ClientRole.READ, ClientApi.ETCD));
     assertThatThrownBy(
-            () -> UserService.requireRoot(port.admit(most, ClientRole.READ, Entrance.ETCD)))
+            () -> UserService.requireRoot(port.admit(most, ClientRole.READ, ClientApi.ETCD)))
         .hasMessageContaining("needs the role 'break'");
   }
 

@@ -116,7 +116,8 @@ class WindowsEndToEndTest {
     assertThat(run.err()).contains("the program 'no-such-program' cannot be run");
   }
 
-  /// Wine stores an ACL as the permissions of the file.
+  /// Wine stores an ACL as the file's permissions, with the administrators as its group. Without an
+  /// ACL, everyone could read the key.
   @Test
   void privateKeyGetsAnAclForItsOwner() throws Exception {
     windows("cert", "init").run(RUN_MAX).assertExit(0);
@@ -127,7 +128,7 @@ class WindowsEndToEndTest {
           .allSatisfy(
               key ->
                   assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
-                      .endsWith("------"));
+                      .endsWith("---"));
     }
   }
 }

@@ -1,7 +1,14 @@
 package io.raftctl.api.file;
 
 /// An action that runs at the end of this process, unless it is unset before.
-public record AtExit(Thread work) {
+public final class AtExit {
+
+  private final Thread work;
+
+  public AtExit(Thread work) {
+    this.work = work;
+  }
+
   public AtExit(String name, Runnable work) {
     this(new Thread(work, name));
   }

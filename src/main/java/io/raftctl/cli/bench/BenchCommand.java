@@ -89,12 +89,12 @@ public final class BenchCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Measure the throughput, latencies and other times of a cluster.
+    Measure a cluster's throughput, latency and failover time.
 
       load      throughput and latencies; each client waits for its answer
       start     from the start of a new cluster to its first accepted write
       failover  from killing the leader to the next accepted write
-      idle      processor time of the nodes of an unused cluster
+      idle      CPU time of the nodes while the cluster is idle
       command   durations of 'raftctl get' and 'raftctl status'
 
     Keys that begin with 'bench' stay in the clusters of -e and --against.

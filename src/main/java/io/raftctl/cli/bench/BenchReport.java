@@ -15,9 +15,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Prints the results of all benchmarks except `load`, as a table or as JSON.
-///
-/// @param name of the benchmark
-record BenchReport(Report report, String name) {
+final class BenchReport {
+  private final Report report;
+  private final String name;
+
+  /// @param name of the benchmark
+  BenchReport(Report report, String name) {
+    this.report = report;
+    this.name = name;
+  }
+
   ExitCode timings(List<Duration> timings) {
     report.print(table(Map.of(name, timings)), add(timings, JsonData.of("bench", name)));
     return ExitCode.DONE;

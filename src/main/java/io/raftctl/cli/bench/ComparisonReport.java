@@ -13,9 +13,16 @@ import io.raftctl.lab.benchmark.Spread;
 import java.util.List;
 
 /// Prints the results of a load on two clusters.
-///
-/// @param own reports the runs on the temporary cluster, or on that of `-e`
-record ComparisonReport(Report report, LoadReport own) {
+final class ComparisonReport {
+  private final Report report;
+  private final LoadReport own;
+
+  /// @param own reports the runs on the temporary cluster, or on that of `-e`
+  ComparisonReport(Report report, LoadReport own) {
+    this.report = report;
+    this.own = own;
+  }
+
   ExitCode print(Comparison all) {
     Table table = new Table("CLUSTER", "PER SECOND", "MIN", "MAX", "P50 MS", "P99 MS", "FAILED");
     row(table, "measured", all.own());

@@ -16,9 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the result of a load as a table, or as JSON with the unit in each name.
-///
-/// @param own the launcher of the temporary cluster; null if the load ran on an existing cluster
-record LoadReport(Report report, @Nullable ClusterLauncher own) {
+final class LoadReport {
+  private final Report report;
+  private final @Nullable ClusterLauncher own;
+
+  /// @param own the launcher of the temporary cluster; null if the load ran on an existing cluster
+  LoadReport(Report report, @Nullable ClusterLauncher own) {
+    this.report = report;
+    this.own = own;
+  }
+
   ExitCode print(LoadResult result) {
     if (report.json()) {
       report.line(json(result));

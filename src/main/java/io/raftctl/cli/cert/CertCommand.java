@@ -36,23 +36,23 @@ public final class CertCommand extends Subcommand {
   private final OptionSpec folder =
       syntax.option("--dir", "DIR", "Directory of the files (default: certs).");
   private final OptionSpec hosts =
-      syntax.option("--host", "HOST,...", "Names and IP addresses at which the nodes are reached.");
+      syntax.option("--host", "HOST,...", "The nodes' host names and IP addresses.");
   private final OptionSpec clients =
-      syntax.flag("--client", "Issue certificates of clients, not of nodes.");
+      syntax.flag("--client", "Issue client certificates instead of node certificates.");
   private final OptionSpec roles =
       syntax.option(
           "--role",
           "ROLE,...",
           ClientRole.texts(),
-          "Roles of clients: read, write, operate or break (default: write).");
+          "Client roles: read, write, operate or break (default: write).");
   private final OptionSpec days = syntax.integer("--days", "N", "Validity in days (default: 365).");
 
   @Override
   protected String help() {
     return """
-    Make the certificates of a cluster.
+    Create a cluster's CA and certificates for mTLS.
 
-    init makes the authority, ca.crt and ca.key. issue makes NAME.crt and NAME.key. ls
+    init creates the CA, ca.crt and ca.key. issue creates NAME.crt and NAME.key. ls
     shows all certificates and when they expire. renew replaces certificates and
     keys; running nodes use the new ones within a second. Keep ca.key away from the
     nodes.

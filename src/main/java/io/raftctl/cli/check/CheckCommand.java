@@ -51,11 +51,9 @@ public final class CheckCommand extends Subcommand {
   private final OptionSpec time =
       syntax.duration("--time", "Stop after this time (default: no limit).");
   private final OptionSpec html =
-      syntax.option(
-          "--html",
-          "FILE",
-          "The page to write (default: HISTORY.html in the current directory, only if the history"
-              + " is not linearizable).");
+      syntax.report(
+          "The HTML report to write (default: HISTORY.html in the current directory, only if the"
+              + " history is not linearizable).");
 
   @Override
   protected String help() {
@@ -96,7 +94,7 @@ public final class CheckCommand extends Subcommand {
     Path page = directory.resolve(given == null ? Path.of(name).getFileName() + ".html" : given);
     if (Options.areSame(page, directory.resolve(name))) {
       throw ClusterException.usage(
-          "the page would overwrite the history " + name, "choose another file with --html");
+          "the page would overwrite the history " + name, "choose another file with --report");
     }
     return page;
   }

@@ -22,17 +22,32 @@ import java.util.List;
 import java.util.Locale;
 
 /// Prints a verdict as text or JSON, and writes its page.
-///
-/// @param isPageRequested whether to write the page also without a counterexample
-record CheckReport(
-    Report report,
-    String source,
-    History history,
-    Models model,
-    Path page,
-    boolean isPageRequested) {
+final class CheckReport {
   /// The text shows the last operations only; the page and JSON have all of them.
   private static final int OPERATIONS_SHOWN = 12;
+
+  private final Report report;
+  private final String source;
+  private final History history;
+  private final Models model;
+  private final Path page;
+  private final boolean isPageRequested;
+
+  /// @param isPageRequested whether to write the page also without a counterexample
+  CheckReport(
+      Report report,
+      String source,
+      History history,
+      Models model,
+      Path page,
+      boolean isPageRequested) {
+    this.report = report;
+    this.source = source;
+    this.history = history;
+    this.model = model;
+    this.page = page;
+    this.isPageRequested = isPageRequested;
+  }
 
   ExitCode print(Verdict verdict, Duration took) {
     return switch (verdict) {
@@ -108,7 +123,7 @@ record CheckReport(
     } catch (IOException e) {
       report.failed(
           "cannot write the page " + page + ": " + FileErrors.reason(e),
-          "choose another file with --html");
+          "choose another file with --report");
       return false;
     }
   }

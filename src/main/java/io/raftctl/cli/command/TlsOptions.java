@@ -23,8 +23,8 @@ public final class TlsOptions {
   private final OptionSpec key;
 
   public TlsOptions(Syntax syntax) {
-    authorities = syntax.option("--tls-ca", "FILE", "Use TLS, and trust these authorities.");
-    certificate = syntax.option("--tls-cert", "FILE", "Certificate to present.");
+    authorities = syntax.option("--tls-ca", "FILE", "Use TLS, and trust the CAs in this file.");
+    certificate = syntax.option("--tls-cert", "FILE", "Certificate to present (mTLS).");
     key = syntax.option("--tls-key", "FILE", "Private key of the certificate.");
   }
 

@@ -13,7 +13,12 @@ import java.util.Properties;
 public final class VersionCommand extends Subcommand {
   @Override
   protected String help() {
-    return "Print the version and the commit.";
+    return """
+    Print the version and the commit.
+
+    Examples:
+      raftctl version -o json
+    """;
   }
 
   @Override

@@ -56,7 +56,7 @@ final class EtcdFlags {
     use("initial-cluster-token", "NAME", "Name of a new cluster (default: etcd-cluster).");
     use("heartbeat-interval", "MILLIS", "Time between heartbeats (default: 100).");
     use("election-timeout", "MILLIS", "Wait before an election (default: 1000).");
-    use("config-file", "FILE", "Take all settings from this file in YAML.");
+    use("config-file", "FILE", "Read all settings from this YAML file.");
     TABLE.keySet().stream().filter(flag -> !options.containsKey(flag)).forEach(this::hide);
   }
 

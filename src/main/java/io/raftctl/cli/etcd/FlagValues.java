@@ -14,12 +14,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The values of etcd's flags that were given.
-///
-/// @param settings by the name of the flag, without hyphens
-/// @param log takes a line for each value that is ignored or changed
-record FlagValues(Map<String, Setting> settings, Consumer<String> log) {
+final class FlagValues {
   /// @param source the flag or its environment variable, for messages
   record Setting(String source, String text) {}
+
+  private final Map<String, Setting> settings;
+  private final Consumer<String> log;
+
+  /// @param settings by the name of the flag, without hyphens
+  /// @param log takes a line for each value that is ignored or changed
+  FlagValues(Map<String, Setting> settings, Consumer<String> log) {
+    this.settings = settings;
+    this.log = log;
+  }
+
+  Map<String, Setting> settings() {
+    return settings;
+  }
+
+  Consumer<String> log() {
+    return log;
+  }
 
   /// Whether the flag has a value that is not empty.
   boolean has(String flag) {

@@ -21,11 +21,22 @@ import org.jspecify.annotations.Nullable;
 
 /// The TLS settings of a node, from the flags for certificate files and from the URLs. As in etcd,
 /// a URL with `http` uses plain text even if there are certificates.
-///
-/// @param directory the current directory
-/// @param data the `--data-dir`, which keeps the certificates of `--auto-tls`
-/// @param log receives a line when changed certificates have been loaded, or cannot be
-record TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> log) {
+final class TlsFlags {
+  private final FlagValues flags;
+  private final Path directory;
+  private final Path data;
+  private final Consumer<String> log;
+
+  /// @param directory the current directory
+  /// @param data the `--data-dir`, which keeps the certificates of `--auto-tls`
+  /// @param log receives a line when changed certificates have been loaded, or cannot be
+  TlsFlags(FlagValues flags, Path directory, Path data, Consumer<String> log) {
+    this.flags = flags;
+    this.directory = directory;
+    this.data = data;
+    this.log = log;
+  }
+
   /// The ports for clients at these URLs.
   ///
   /// @throws ClusterException if a file is missing or unusable

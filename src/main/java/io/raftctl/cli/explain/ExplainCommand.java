@@ -30,7 +30,7 @@ public final class ExplainCommand extends Subcommand {
       syntax.parameter("1", "0..1", "ID", "The id of the node or request, or the index.");
   private final OptionSpec from =
       syntax.file(
-          "--from", "PAGE", "Explain a recorded run: an HTML file that --page has written.");
+          "--from", "REPORT", "Explain a recorded run: an HTML file that --report has written.");
   private final OptionSpec at =
       syntax.parsed(
           "--at",
@@ -55,7 +55,7 @@ public final class ExplainCommand extends Subcommand {
     Examples:
       raftctl explain
       raftctl explain node 2
-      raftctl scenario run stale-leader --page run.html
+      raftctl scenario run stale-leader --report run.html
       raftctl explain index 4 --from run.html --at 1.2s
     """;
   }

@@ -15,7 +15,17 @@ import java.util.List;
 import java.util.Map;
 
 /// Explains the outcome of a request to a running cluster. The exit codes are those of `outcome`.
-record LiveRequest(RequestId id, ClusterClient cluster, Report report) {
+final class LiveRequest {
+  private final RequestId id;
+  private final ClusterClient cluster;
+  private final Report report;
+
+  LiveRequest(RequestId id, ClusterClient cluster, Report report) {
+    this.id = id;
+    this.cluster = cluster;
+    this.report = report;
+  }
+
   ExitCode explain() {
     return switch (cluster.outcome(id, 0, false)) {
       case RequestStatus.Applied(Done first) -> {

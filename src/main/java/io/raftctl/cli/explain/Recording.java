@@ -15,8 +15,8 @@ import java.util.List;
 /// The events of a run that was written as a page.
 final class Recording {
   private static final String HINT =
-      "give a page of 'scenario run --page', 'simulate --page' or 'torture --report', or one that"
-          + " 'save' wrote at the prompt of a local cluster";
+      "give an HTML report of 'scenario run --report', 'simulate --report' or 'torture --report',"
+          + " or one that 'save' wrote at the prompt of a local cluster";
 
   /// Decoding needs the bytes, twice as much for the characters, and the string.
   private static final int COPIES = 4;

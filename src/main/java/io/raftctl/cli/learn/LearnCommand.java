@@ -50,9 +50,9 @@ public final class LearnCommand extends Subcommand {
     return """
     Learn Raft in short lessons, by breaking its rules.
 
-    A lesson tells a situation, asks for your prediction, and runs a simulated
+    A lesson describes a situation, asks for your prediction, and runs a simulated
     cluster. Then it repeats the story without one rule of Raft, and ends with a
-    task for you. Without a name, it goes on where you were. Answers can come from
+    task for you. Without a name, it continues where you left off. Answers can come from
     standard input. Exit code 1 means that this input did not finish the lesson.
     -o json prints your answers and the outcome of the task. The lesson then
     appears on standard error, if that is a terminal.

@@ -23,11 +23,20 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /// Runs lessons, and writes them as pages that need no server and no raftctl.
-///
-/// @param folder the directory of the pages, as the user wrote it
-/// @param listsFiles whether to print a line for each page
-record LessonPages(Report report, String folder, boolean listsFiles) {
+final class LessonPages {
   private static final String INDEX = "index.html";
+
+  private final Report report;
+  private final String folder;
+  private final boolean listsFiles;
+
+  /// @param folder the directory of the pages, as the user wrote it
+  /// @param listsFiles whether to print a line for each page
+  LessonPages(Report report, String folder, boolean listsFiles) {
+    this.report = report;
+    this.folder = folder;
+    this.listsFiles = listsFiles;
+  }
 
   /// The name of the page of a lesson or of its file.
   static String file(String source) {

@@ -55,7 +55,7 @@ public final class BreakCommand extends Subcommand {
 
           Exit code 1: a named node is down.
 
-          Example:
+          Examples:
             raftctl with-cluster -n 3 -- sh -c 'raftctl kill leader --for 1s && raftctl put k v'
           """;
       case "start" ->
@@ -64,7 +64,7 @@ public final class BreakCommand extends Subcommand {
 
           Returns when they serve. They end with the cluster. Exit code 1: a named node runs.
 
-          Example:
+          Examples:
             raftctl with-cluster -- sh -c 'raftctl kill all && raftctl start all'
           """;
       case "pause" ->
@@ -73,7 +73,7 @@ public final class BreakCommand extends Subcommand {
 
           Their connections stay open, but nothing answers. Exit code 1: a named node does not run.
 
-          Example:
+          Examples:
             raftctl with-cluster -- sh -c 'raftctl pause leader --for 1s && raftctl put k v'
           """;
       case "resume" ->
@@ -82,7 +82,7 @@ public final class BreakCommand extends Subcommand {
 
           Exit code 1: a named node is not paused.
 
-          Example:
+          Examples:
             raftctl with-cluster -- sh -c 'raftctl pause 1 && raftctl resume all'
           """;
       case "partition" ->
@@ -92,7 +92,7 @@ public final class BreakCommand extends Subcommand {
           Nodes that are not named form one more side. Clients still reach all nodes. Without
           --for, the partition replaces all earlier cuts and blocks.
 
-          Example:
+          Examples:
             raftctl with-cluster -n 3 -- raftctl partition '1 | 2 | 3' --for 5s
           """;
       case "delay" ->
@@ -102,7 +102,7 @@ public final class BreakCommand extends Subcommand {
           Each message that the nodes send to other nodes is held back. Exit code 1: a named node
           is down.
 
-          Example:
+          Examples:
             raftctl with-cluster -- sh -c 'raftctl delay leader 100ms && raftctl put k v'
           """;
       default ->
@@ -111,7 +111,7 @@ public final class BreakCommand extends Subcommand {
 
           Nodes that are down or paused stay so; see 'raftctl start' and 'raftctl resume'.
 
-          Example:
+          Examples:
             raftctl with-cluster -n 3 -- sh -c 'raftctl partition leader && raftctl heal'
           """;
     };

@@ -19,17 +19,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The actions for existing clusters: ls, attach, stop, rm.
-///
-/// @param script the file with the lines for `attach`, or `-` for standard input. If it is null, a
-///   prompt opens on a terminal; without a terminal, standard input is read
-/// @param target the name or the directory of a cluster, or null
-record ClusterActions(
-    ClusterRegistry registry,
-    ClusterSession session,
-    @Nullable String script,
-    @Nullable String target) {
+final class ClusterActions {
   static final List<String> NAMES = List.of("ls", "attach", "stop", "rm");
   static final String LIST_HINT = "'raftctl local-cluster ls' lists all clusters";
+
+  private final ClusterRegistry registry;
+  private final ClusterSession session;
+  private final @Nullable String script;
+  private final @Nullable String target;
+
+  /// @param script the file with the lines for `attach`, or `-` for standard input. If it is null,
+  ///   a prompt opens on a terminal; without a terminal, standard input is read
+  /// @param target the name or the directory of a cluster, or null
+  ClusterActions(
+      ClusterRegistry registry,
+      ClusterSession session,
+      @Nullable String script,
+      @Nullable String target) {
+    this.registry = registry;
+    this.session = session;
+    this.script = script;
+    this.target = target;
+  }
 
   ExitCode run(String action, Report report) throws IOException {
     return switch (action) {

@@ -9,6 +9,7 @@ import io.raftctl.lab.cluster.FaultKeeper;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterJson;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
@@ -31,9 +32,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// One session with a running cluster: an interactive prompt, or a script.
-///
-/// @param opens whether the page of the cluster is opened in a browser
-record ClusterSession(Report report, Function<Report, CommandLine> commandLine, boolean opens) {
+final class ClusterSession {
   private static final Duration FIRST_LEADER_TIMEOUT = Duration.ofSeconds(20);
   private static final int LOOKAHEAD_CHARS = 1 << 16;
   private static final Pattern SAVE = Pattern.compile("^\\s*save\\s", Pattern.MULTILINE);
@@ -44,6 +43,25 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   /// @param lines null for a terminal, which the prompt reads
   /// @param name the name of the script in messages; empty for standard input
   record Input(@Nullable BufferedReader lines, String name) {}
+
+  private final Report report;
+  private final Function<Report, CommandLine> commandLine;
+  private final boolean opens;
+
+  /// @param opens whether the page of the cluster is opened in a browser
+  ClusterSession(Report report, Function<Report, CommandLine> commandLine, boolean opens) {
+    this.report = report;
+    this.commandLine = commandLine;
+    this.opens = opens;
+  }
+
+  Report report() {
+    return report;
+  }
+
+  Function<Report, CommandLine> commandLine() {
+    return commandLine;
+  }
 
   /// Opens the source before anything is started.
   ///
@@ -100,8 +118,7 @@ record ClusterSession(Report report, Function<Report, CommandLine> commandLine, 
   }
 
   /// Starts a cluster and leaves it running.
-  ExitCode detach(
-      ClusterPlan plan, ClusterRegistry registry, LocalCluster.Preparation preparation) {
+  ExitCode detach(ClusterPlan plan, ClusterRegistry registry, ClusterPreparation preparation) {
     LocalCluster cluster = LocalCluster.start(plan, registry, JavaNodeProgram.small(), preparation);
     try {
       awaitLeader(cluster);

@@ -11,6 +11,7 @@ import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
 import io.raftctl.lab.script.CommandLine;
@@ -52,8 +53,7 @@ public final class LocalClusterCommand extends Subcommand {
           "Node 1 uses the ports P and P+1000 (HTTP), node 2 the next ones"
               + " (default: $RAFTCTL_BASE_PORT, else 7001 or the next free ports).");
   private final OptionSpec slow =
-      syntax.integer(
-          "--slow", "N", "Let everything take N times as long, up to 50, for demonstrations.");
+      syntax.integer("--slow", "N", "Slow everything down N times, up to 50, for demonstrations.");
   private final OptionSpec paper = syntax.flag("--paper", PAPER_HELP);
   private final OptionSpec tls =
       syntax.flag("--tls", "Use TLS, with certificates that are made for this cluster.");
@@ -66,8 +66,7 @@ public final class LocalClusterCommand extends Subcommand {
   private final OptionSpec script =
       syntax.file("--script", "FILE", "Run the lines of this file; - is standard input.");
   private final OptionSpec detach = syntax.flag("--detach", "Start the cluster in the background.");
-  private final OptionSpec open =
-      syntax.flag("--open", "Open the live page of the cluster in a browser.");
+  private final OptionSpec open = syntax.flag("--open", "Open the cluster's web UI in a browser.");
   private final PositionalParamSpec action =
       syntax.choice("ACTION", ClusterActions.NAMES, "start a cluster");
   private final PositionalParamSpec target =
@@ -171,12 +170,12 @@ public final class LocalClusterCommand extends Subcommand {
     return plan;
   }
 
-  private LocalCluster.Preparation preparation(Report report) {
+  private ClusterPreparation preparation(Report report) {
     Console console = report.console();
     String file = restore.getValue();
-    LocalCluster.Preparation state =
+    ClusterPreparation state =
         file == null
-            ? LocalCluster.Preparation.NONE
+            ? ClusterPreparation.NONE
             : new RestoredCluster(
                 console.directory().resolve(file), file, changes.chosen(), report);
     return cluster -> {

@@ -9,11 +9,16 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /// Opens pages in the [Browser], and says what to do if there is none.
-///
-/// @param env the environment of the command
-public record PageOpener(Map<String, String> env) {
+public final class PageOpener {
 
   private static final String NO_BROWSER = "no browser can be opened from here";
+
+  private final Map<String, String> env;
+
+  /// @param env the environment of the command
+  public PageOpener(Map<String, String> env) {
+    this.env = env;
+  }
 
   /// @throws ClusterException if no browser can be opened; the hint says what to do with the
   ///   address

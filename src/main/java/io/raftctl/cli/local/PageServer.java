@@ -11,6 +11,7 @@ import io.raftctl.cli.page.EventRecording;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.NodeProcess.State;
+import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.server.LibraryLogging;
 import io.raftctl.server.http.HttpPort;
@@ -82,12 +83,12 @@ final class PageServer implements Routes, AutoCloseable {
 
   private HttpPort bind(int number) throws IOException {
     PortTls tls = PortTls.none(_ -> {}); // The page is for browsers on this machine.
-    var address = new InetSocketAddress(InetAddress.ofLiteral(LocalCluster.HOST), number);
+    var address = new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), number);
     return HttpPort.bind(address, this, CONNECTIONS_MAX, io, tls);
   }
 
   String address() {
-    return "http://" + LocalCluster.HOST + ":" + port.port();
+    return "http://" + Ports.HOST + ":" + port.port();
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.raftctl.cli.local;
 import io.raftctl.api.ClusterException;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Syntax;
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ final class ProgramOptions {
   /// cluster keeps the state machine of its last start.
   ///
   /// @param env as in [#choice(Map)]
-  LocalCluster.Preparation preparation(Map<String, String> env) {
+  ClusterPreparation preparation(Map<String, String> env) {
     return cluster -> {
       ClusterDirectory directory = new ClusterDirectory(cluster.directory());
       Choice choice = choice(env, directory);

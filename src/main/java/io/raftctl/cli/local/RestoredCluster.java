@@ -5,8 +5,8 @@ import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.snapshot.NewNode;
 import io.raftctl.cli.snapshot.SnapshotFiles;
 import io.raftctl.cli.terminal.Report;
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.raft.NodeId;
 import io.raftctl.server.etcd.file.EtcdSnapshot;
@@ -21,10 +21,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// Creates the data directories of a new cluster from a snapshot, before its nodes start.
-///
-/// @param name the name of the file in messages
-record RestoredCluster(Path file, String name, RestoreOptions changes, Report report)
-    implements LocalCluster.Preparation {
+final class RestoredCluster implements ClusterPreparation {
+  private final Path file;
+  private final String name;
+  private final RestoreOptions changes;
+  private final Report report;
+
+  /// @param name the name of the file in messages
+  RestoredCluster(Path file, String name, RestoreOptions changes, Report report) {
+    this.file = file;
+    this.name = name;
+    this.changes = changes;
+    this.report = report;
+  }
+
   @Override
   public void prepare(ClusterDescription cluster) {
     for (NodeDescription node : cluster.nodes()) {

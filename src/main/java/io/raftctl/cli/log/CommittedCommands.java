@@ -14,10 +14,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `log` without an action: the committed commands of one node.
-///
-/// @param all whether to show other entries too, such as no-op and configuration entries
-record CommittedCommands(AdminClient cluster, boolean all, Report report) {
+final class CommittedCommands {
   private static final Duration FOLLOW_WAIT = Duration.ofSeconds(10);
+
+  private final AdminClient cluster;
+  private final boolean all;
+  private final Report report;
+
+  /// @param all whether to show other entries too, such as no-op and configuration entries
+  CommittedCommands(AdminClient cluster, boolean all, Report report) {
+    this.cluster = cluster;
+    this.all = all;
+    this.report = report;
+  }
 
   /// @param selector the node to read, or null for the most up-to-date one
   /// @param first the index to start at, or null for the first one of the node

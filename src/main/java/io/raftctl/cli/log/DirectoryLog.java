@@ -17,9 +17,30 @@ import java.util.List;
 import java.util.Objects;
 
 /// The log in a data directory, including its uncommitted entries.
-record DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse)
-    implements LogSource {
+final class DirectoryLog implements LogSource {
   private static final int ATTEMPTS_MAX = 5;
+
+  private final String name;
+  private final FileDisk disk;
+  private final Inspection log;
+  private final boolean isInUse;
+
+  DirectoryLog(String name, FileDisk disk, Inspection log, boolean isInUse) {
+    this.name = name;
+    this.disk = disk;
+    this.log = log;
+    this.isInUse = isInUse;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public boolean isInUse() {
+    return isInUse;
+  }
 
   /// @throws StorageException if the log is too damaged to be read
   static DirectoryLog open(String name, Path path) throws IOException {

@@ -15,17 +15,50 @@ import org.jspecify.annotations.Nullable;
 
 /// The entries that a running node had committed at the time of the first request. The node checks
 /// each entry when it reads it.
-///
-/// @param lastIndex the last committed entry
-/// @param damage a line about the entries that the node's disk has lost; empty if none are known
-record LiveLog(
-    String name,
-    AdminClient cluster,
-    Address endpoint,
-    long firstIndex,
-    long lastIndex,
-    String damage)
-    implements LogSource {
+final class LiveLog implements LogSource {
+  private final String name;
+  private final AdminClient cluster;
+  private final Address endpoint;
+  private final long firstIndex;
+  private final long lastIndex;
+  private final String damage;
+
+  /// @param lastIndex the last committed entry
+  /// @param damage a line about the entries that the node's disk has lost; empty if none are known
+  LiveLog(
+      String name,
+      AdminClient cluster,
+      Address endpoint,
+      long firstIndex,
+      long lastIndex,
+      String damage) {
+    this.name = name;
+    this.cluster = cluster;
+    this.endpoint = endpoint;
+    this.firstIndex = firstIndex;
+    this.lastIndex = lastIndex;
+    this.damage = damage;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public long firstIndex() {
+    return firstIndex;
+  }
+
+  @Override
+  public long lastIndex() {
+    return lastIndex;
+  }
+
+  String damage() {
+    return damage;
+  }
+
   /// @param word HOST:PORT, an id, `leader` or `follower`
   static LiveLog open(String word, AdminClient cluster) {
     Reached reached =

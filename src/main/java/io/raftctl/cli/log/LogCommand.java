@@ -43,7 +43,7 @@ public final class LogCommand extends Subcommand {
     Print the committed commands, or check and compare logs.
 
       dump SOURCE       print all entries, in a directory also uncommitted ones
-      verify SOURCE...  check every byte; exit code 1: a log is damaged
+      verify SOURCE...  check every byte; exit code 1: a log is corrupt
       diff SOURCE...    find the first difference; exit code 1: committed entries differ
 
     (not applied) marks commands that were not run, such as repeated ones.

@@ -21,9 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// Two logs may have different lengths, and uncommitted entries may differ if their terms do.
 /// Committed entries are the same everywhere, and so are entries of the same index and term (§5.3):
 /// a difference there is an error.
-record LogDiff(List<LogSource> sources, Report report) {
+final class LogDiff {
   /// The entries of all logs at the first index where they differ; null for a log that ends before.
   private record Difference(long index, List<@Nullable LogEntry> entries, boolean wrong) {}
+
+  private final List<LogSource> sources;
+  private final Report report;
+
+  LogDiff(List<LogSource> sources, Report report) {
+    this.sources = sources;
+    this.report = report;
+  }
 
   static ExitCode diff(List<String> words, long from, AdminClient cluster, Report report)
       throws IOException {

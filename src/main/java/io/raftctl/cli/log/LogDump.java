@@ -10,9 +10,18 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// `log dump`: every entry of one log.
-///
-/// @param all whether to show replaced records, too
-record LogDump(AdminClient cluster, boolean all, Report report) {
+final class LogDump {
+  private final AdminClient cluster;
+  private final boolean all;
+  private final Report report;
+
+  /// @param all whether to show replaced records, too
+  LogDump(AdminClient cluster, boolean all, Report report) {
+    this.cluster = cluster;
+    this.all = all;
+    this.report = report;
+  }
+
   /// @param first the index to start at, or null for the first that is there
   ExitCode print(String word, @Nullable Long first) throws IOException {
     long damaged = 0;

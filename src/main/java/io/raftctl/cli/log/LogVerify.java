@@ -17,7 +17,15 @@ import java.util.List;
 
 /// `log verify`: checks the log, the snapshots, and the term and vote in data directories. Of
 /// running nodes, it reads all committed entries.
-record LogVerify(AdminClient cluster, Report report) {
+final class LogVerify {
+  private final AdminClient cluster;
+  private final Report report;
+
+  LogVerify(AdminClient cluster, Report report) {
+    this.cluster = cluster;
+    this.report = report;
+  }
+
   ExitCode verify(List<String> words) throws IOException {
     List<String> damaged = new ArrayList<>();
     for (String word : words) {

@@ -33,7 +33,7 @@ public final class RecoverCommand extends Subcommand {
       syntax.longInteger(
           "--give-up",
           "N",
-          "Drop the damaged entry N and all later ones. Use it only if no other copy exists.");
+          "Drop the corrupt entry N and all later ones. Use it only if no other copy exists.");
   private final OptionSpec dryRun =
       syntax.flag("--dry-run", "Show what would be recovered, and write nothing.");
   private final RestoreFlags changes = new RestoreFlags(syntax);
@@ -41,13 +41,13 @@ public final class RecoverCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Start a new cluster from one node's data if a majority is lost.
+    Recover from a lost quorum, using one node's data.
 
     Use it only if a majority of the nodes is lost for good. Entries that the remaining
     node never received are lost. If several nodes remain, run it with --dry-run for
     each, and choose the one with the highest last term; among equal terms, the one with
     the highest last entry. Then run it once for each new node, with the same --from.
-    Exit code 6: a node uses the directory, or it is damaged.
+    Exit code 6: a node uses the directory, or it is corrupt.
 
     Examples:
       raftctl recover --from raftctl-data/2 --as 1 --dry-run

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// The log of a node on standard error, as text or as one object of JSON a line.
-///
-/// @param lowest lines of a lower level are left out
-public record ConsoleLog(Console console, String node, Level lowest, boolean isJson)
-    implements NodeLog {
+public final class ConsoleLog implements NodeLog {
   /// The levels, from the lowest one.
   public enum Level {
     DEBUG,
@@ -28,6 +25,19 @@ public record ConsoleLog(Console console, String node, Level lowest, boolean isJ
     public static Level parse(String word) {
       return valueOf(Options.oneOf(word, WORDS.toArray(String[]::new)).toUpperCase(Locale.ROOT));
     }
+  }
+
+  private final Console console;
+  private final String node;
+  private final Level lowest;
+  private final boolean isJson;
+
+  /// @param lowest lines of a lower level are left out
+  public ConsoleLog(Console console, String node, Level lowest, boolean isJson) {
+    this.console = console;
+    this.node = node;
+    this.lowest = lowest;
+    this.isJson = isJson;
   }
 
   @Override

@@ -26,8 +26,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A node that runs in this process, until a signal stops it or it stops itself.
-public record ForegroundNode(NodeSettings settings, Report report, NodeServer server) {
+public final class ForegroundNode {
   private static final long LAST_REPLIES_MILLIS = 1000;
+
+  private final NodeSettings settings;
+  private final Report report;
+  private final NodeServer server;
+
+  public ForegroundNode(NodeSettings settings, Report report, NodeServer server) {
+    this.settings = settings;
+    this.report = report;
+    this.server = server;
+  }
+
+  public NodeServer server() {
+    return server;
+  }
 
   /// Starts the node. From then on a signal ends the process cleanly.
   ///

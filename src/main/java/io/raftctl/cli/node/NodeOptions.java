@@ -48,7 +48,7 @@ final class NodeOptions {
           "--listen", "HOST:PORT", "Address for clients and nodes (default: 127.0.0.1:8080).");
   private final OptionSpec http =
       syntax.option(
-          "--http", "HOST:PORT", "Address for metrics and operators (default: 127.0.0.1:9090).");
+          "--http", "HOST:PORT", "Address of the web UI and metrics (default: 127.0.0.1:9090).");
   private final OptionSpec peers =
       syntax.option(
           "--peers", "ID=ADDRESS,...", "All nodes of a new cluster (default: only this node).");
@@ -56,7 +56,8 @@ final class NodeOptions {
       syntax.option(
           "--join", "HOST:PORT,...", "Members of a running cluster that the node is to join.");
   private final OptionSpec data =
-      syntax.dataDirectory("--data-dir", "Directory of the log (default: raftctl-data/ID).");
+      syntax.dataDirectory(
+          "--data-dir", "Directory of the write-ahead log (default: raftctl-data/ID).");
   private final OptionSpec cluster =
       syntax.option("--cluster", "NAME", "Name of the cluster (default: raftctl).");
   private final OptionSpec election =
@@ -116,7 +117,7 @@ final class NodeOptions {
           List.of("TLS1.2", "TLS1.3"),
           "Lowest version to accept: TLS1.2 or TLS1.3 (default: TLS1.2).");
   private final OptionSpec insecure =
-      syntax.flag("--insecure", "Do not warn if the node listens to other hosts without TLS.");
+      syntax.flag("--insecure", "Do not warn if other hosts can reach the node without TLS.");
   private final OptionSpec logLevel =
       syntax.option(
           "--log-level", "LEVEL", ConsoleLog.Level.WORDS, "debug, info (default), warn or error.");

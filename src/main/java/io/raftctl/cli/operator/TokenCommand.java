@@ -48,7 +48,7 @@ public final class TokenCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Make, show or revoke access tokens.
+    Create, list or revoke access tokens.
 
     A token gives a client its permissions, as a certificate does. create prints the new
     token, which is shown only this once. Clients send it with --token-file FILE.

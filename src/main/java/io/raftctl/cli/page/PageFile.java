@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// The option `--page`: a simulated run as a page for a browser.
+/// The option `--report`: a simulated run as a page for a browser.
 ///
 /// The file is written when the run has ended, so that an interrupted run leaves none.
 public final class PageFile {
@@ -37,7 +37,7 @@ public final class PageFile {
   }
 
   public static OptionSpec option(Syntax syntax) {
-    return syntax.file("--page", "FILE", "Write the run as a page for a browser.");
+    return syntax.report("Write the run as an HTML report.");
   }
 
   /// The file of the option; null if it is not given.

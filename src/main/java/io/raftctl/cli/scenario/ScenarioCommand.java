@@ -47,7 +47,8 @@ public final class ScenarioCommand extends Subcommand {
   private final OptionSpec page = PageFile.option(syntax);
   private final OptionSpec open = syntax.flag("--open", "Show the run in a browser.");
   private final OptionSpec pages =
-      syntax.option("--pages", "DIR", "With ls: run all scenarios, and write a page of each.");
+      syntax.option(
+          "--pages", "DIR", "With ls: run all scenarios, and write an HTML report of each.");
   private final PositionalParamSpec action =
       syntax.choice("ACTION", List.of("run", "ls", "show"), "");
   private final PositionalParamSpec script =
@@ -73,7 +74,7 @@ public final class ScenarioCommand extends Subcommand {
       raftctl scenario ls --pages stories
       raftctl scenario run figure-8
       raftctl scenario run figure-8 --without own-term-commit --open
-      raftctl scenario run stale-leader --page stale-leader.html
+      raftctl scenario run stale-leader --report stale-leader.html
       raftctl scenario show stale-leader > mine.raft; raftctl scenario run mine.raft
       raftctl scenario run members-and-partition --processes
     """;

@@ -18,10 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In the history of several seeds, each key begins with `SEED/`, and the times continue from one
 /// seed to the next.
-///
-/// @param alone whether there is one seed only
-record RunFiles(
-    @Nullable Lines trace, @Nullable Lines history, @Nullable PageFile page, boolean alone) {
+final class RunFiles {
   /// A file that remembers a failed write for a later check.
   static final class Lines extends PrintWriter {
     private final Path file;
@@ -38,6 +35,19 @@ record RunFiles(
         throw PageFile.unwritable(Objects.requireNonNull(file), e);
       }
     }
+  }
+
+  private final @Nullable Lines trace;
+  private final @Nullable Lines history;
+  private final @Nullable PageFile page;
+  private final boolean alone;
+
+  /// @param alone whether there is one seed only
+  RunFiles(@Nullable Lines trace, @Nullable Lines history, @Nullable PageFile page, boolean alone) {
+    this.trace = trace;
+    this.history = history;
+    this.page = page;
+    this.alone = alone;
   }
 
   /// The observers of the next seed.

@@ -100,28 +100,30 @@ public final class SimulateCommand extends Subcommand {
   @Override
   protected String help() {
     return """
-    Test the code of a node on simulated disks, networks and clocks.
+    Run deterministic simulation tests of the node's code.
 
     Each seed determines a cluster and its faults. If a seed reveals an error, such as a
     lost write, the run stops with exit code 1, and prints the command that repeats it.
     Faults for --nemesis:
-
+      kill              crashes, often many in a short time
+      pause             nodes that are frozen for a while
       partition         blocked links in many patterns
       flapping-leader   the leader is cut off again and again
+      restart           rolling restarts
+      clock             clocks that jump ahead
+      membership        members that join, leave and change roles
       slow-disk         disks that are slow or hang
       full-disk         disks that are full for a while
-      crash-storm       many crashes in a short time
-      clock-jump        clocks that jump ahead
-      membership-churn  members that join, leave and change roles
+      bit-rot           data that is corrupt after a power failure
+      disk              the three faults above
       lost-disk         a node that returns with an empty disk
-      bit-rot           disks whose data are damaged in a power failure
       all               all of these, and more
       none              no fault
 
     Examples:
-      raftctl simulate --time 10m --nodes 5 --nemesis partition,crash-storm
+      raftctl simulate --time 10m --nodes 5 --nemesis partition,kill
       raftctl simulate --seed 11 --trace trace.txt --history history.jsonl
-      raftctl simulate --seed 11 --nodes 5 --page seed-11.html
+      raftctl simulate --seed 11 --nodes 5 --report seed-11.html
       raftctl simulate --without own-term-commit
     """;
   }

@@ -12,7 +12,8 @@ public final class RestoreFlags {
 
   public RestoreFlags(Syntax syntax) {
     keepRevision =
-        syntax.flag("--keep-revision", "Do not raise the restored revision; fences may repeat.");
+        syntax.flag(
+            "--keep-revision", "Do not raise the restored revision; fencing tokens may repeat.");
     dropTokens = syntax.flag("--drop-tokens", "Revoke all restored access tokens.");
   }
 

@@ -40,10 +40,10 @@ public final class SnapshotCommand extends Subcommand {
 
       save FILE|-     save everything that is committed, while the cluster runs
       restore FILE|-  create the data directory of one node of a new cluster
-      verify FILE|-   check every byte; exit code 1: the file is damaged
+      verify FILE|-   check every byte; exit code 1: the file is corrupt
       ls [DIR]        list the snapshots of a data directory (default: raftctl-data/1)
 
-    restore and verify also take the snapshots of etcd.
+    restore and verify also accept etcd snapshots.
 
     Examples:
       raftctl snapshot save backup.snap

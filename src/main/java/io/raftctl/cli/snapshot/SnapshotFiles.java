@@ -25,9 +25,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `snapshot restore`, `verify` and `ls`: snapshots as files of this machine.
-public record SnapshotFiles(Report report) {
+public final class SnapshotFiles {
   /// The advice for a damaged snapshot.
   public static final String DAMAGED_HINT = "use another copy, or save the cluster again";
+
+  private final Report report;
+
+  public SnapshotFiles(Report report) {
+    this.report = report;
+  }
 
   ExitCode verify(String name) throws IOException {
     try (BufferedInputStream input = open(name)) {

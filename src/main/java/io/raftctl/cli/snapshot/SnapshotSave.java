@@ -20,9 +20,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// `snapshot save`: saves the state of a running cluster, and checks it on arrival.
-///
-/// @param isForEtcd whether the snapshot is saved in the format of etcd
-record SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
+final class SnapshotSave {
+  private final AdminClient cluster;
+  private final boolean isForEtcd;
+  private final Report report;
+
+  /// @param isForEtcd whether the snapshot is saved in the format of etcd
+  SnapshotSave(AdminClient cluster, boolean isForEtcd, Report report) {
+    this.cluster = cluster;
+    this.isForEtcd = isForEtcd;
+    this.report = report;
+  }
+
   ExitCode save(String name) throws IOException {
     Path file = report.console().directory().resolve(name);
     if (!name.equals("-") && Files.exists(file) && !Files.isRegularFile(file)) {

@@ -26,7 +26,8 @@ public final class CompactCommand extends Subcommand {
 
     Exit code 1: the revision does not exist, or was compacted before.
 
-    Example: raftctl compact $(raftctl get greeting --revision 0 -o json | jq .revision)
+    Examples:
+      raftctl compact $(raftctl get greeting --revision 0 -o json | jq .revision)
     """;
   }
 

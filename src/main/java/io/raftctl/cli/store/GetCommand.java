@@ -45,7 +45,7 @@ public final class GetCommand extends Subcommand {
     Print the value of a key.
 
     Exit code 1: the key does not exist, or the revision was compacted.
-    With --prefix, keys and values are quoted as in commands if they hold blanks.
+    With --prefix, keys and values are quoted as in commands if they contain spaces.
 
     Examples:
       raftctl get greeting

@@ -35,9 +35,10 @@ public final class KeysCommand extends Subcommand {
     return """
     Print the keys in order, one per line.
 
-    A key with blanks or quotes is printed in quotes.
+    A key with spaces or quotes is printed in quotes.
 
-    Example: raftctl keys user/
+    Examples:
+      raftctl keys user/
     """;
   }
 

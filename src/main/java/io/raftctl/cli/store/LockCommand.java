@@ -47,8 +47,8 @@ public final class LockCommand extends Subcommand {
 
     The exit code is that of the command, or 123 if it was killed because the lock was
     lost: no node has answered for most of --ttl, or its key or lease was deleted. The
-    command gets a number in RAFTCTL_FENCE that is higher than that of each earlier
-    holder.
+    command gets a fencing token in RAFTCTL_FENCE: a number that is higher than any
+    earlier holder's.
 
     With --wait, exit code 1 can also mean that the lock was not free in time.
 

@@ -46,7 +46,7 @@ public final class WatchCommand extends Subcommand {
     return """
     Print the changes of a key as they happen.
 
-    Each line has the revision, 'put' or 'delete', and the value. The watch goes on if a
+    Each line has the revision, 'put' or 'delete', and the value. The watch continues if a
     node fails, and reports each change once.
 
     A command reads the new value from its standard input. RAFTCTL_WATCH_KEY,

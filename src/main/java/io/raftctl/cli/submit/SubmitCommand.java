@@ -30,7 +30,7 @@ public final class SubmitCommand extends Subcommand {
     Submit a command, and print its reply once it is applied.
 
     Commands of the store: put K V, get K, del K, cas K OLD NEW, incr K [N], keys [PREFIX].
-    The command is retried until its outcome is known, and applied only once.
+    The command is retried until its outcome is known, and applied exactly once.
     Exit codes: 1 the reply is negative; 3 not applied; 4 unknown, see 'raftctl outcome'.
 
     Examples:

@@ -19,7 +19,8 @@ public final class WriteCommand extends Subcommand {
 
       Exit code 1: the key does not exist, or has another value, which is printed.
 
-      Example: raftctl cas lock free taken
+      Examples:
+        raftctl cas lock free taken
       """;
   private static final String INCR_HELP =
       """
@@ -27,7 +28,8 @@ public final class WriteCommand extends Subcommand {
 
       Exit code 1: the value or N is not a whole number, or the sum needs more than 64 bits.
 
-      Example: raftctl incr visits
+      Examples:
+        raftctl incr visits
       """;
 
   private final ClientOptions client = new ClientOptions(syntax);

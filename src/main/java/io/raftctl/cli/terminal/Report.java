@@ -17,9 +17,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Data go to standard output. An error is one line on standard error: what happened, and what to
 /// do next. With JSON it is an object with `code`, `message`, `hint` and sometimes `requestId`.
-///
-/// @param json whether data are wanted as JSON
-public record Report(Console console, boolean json) {
+public final class Report {
+  private final Console console;
+  private final boolean json;
+
+  /// @param json whether data are wanted as JSON
+  public Report(Console console, boolean json) {
+    this.console = console;
+    this.json = json;
+  }
+
+  public Console console() {
+    return console;
+  }
+
+  public boolean json() {
+    return json;
+  }
+
   /// A line of data.
   public void line(String text) {
     console.out().append(text).append('\n');
@@ -70,7 +85,7 @@ public record Report(Console console, boolean json) {
 
   public ExitCode fail(Problem problem) {
     say(problem.code().text(), problem.message(), problem.hint(), problem.requestId());
-    return problem.code().exitCode;
+    return problem.code().exitCode();
   }
 
   /// The command line is wrong.

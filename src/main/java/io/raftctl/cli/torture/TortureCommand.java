@@ -87,13 +87,13 @@ public final class TortureCommand extends Subcommand {
           Named.words(Fault.values()),
           "Faults to inject (default: all that are possible).");
   private final OptionSpec rate =
-      syntax.integer("--rate", "R", "Commands a second (default: 500).");
+      syntax.integer("--rate", "R", "Commands per second (default: 500).");
   private final OptionSpec seed =
       syntax.longInteger("--seed", "S", "Random seed of the faults (default: a new one).");
   private final OptionSpec history =
       syntax.file("--history", "FILE", "Write the checked operations, for 'raftctl check'.");
   private final OptionSpec page =
-      syntax.file("--report", "FILE", "Write the run as a page: nodes, faults and latencies.");
+      syntax.report("Write an HTML report with nodes, faults and latencies.");
   private final OptionSpec data =
       syntax.option(
           "--data", "DIR", "Directory for the temporary cluster (default: the current directory).");
@@ -104,14 +104,15 @@ public final class TortureCommand extends Subcommand {
     Inject faults under load, and check that no data is lost.
 
     Faults for --nemesis:
-      kill, pause  kill processes, or stop them for a while
+      kill, pause  kill processes, or freeze them for a while
       partition    block links in one or both directions
-      disk, clock  slow, full or faulty disks; clocks that jump or drift
-      restart      restart all nodes, one after the other
+      restart      a rolling restart of all nodes
+      clock        clocks that jump or drift
       membership   replace nodes (default only for a temporary cluster)
+      disk         a failed fsync, or one of slow-disk, full-disk and bit-rot
 
     All faults are healed at the end and on Ctrl-C. docs/test/torture.md has the details.
-    Exit codes: 1 a check failed, and the data are kept; 3 the cluster was unhealthy
+    Exit codes: 1 a check failed, and the data is kept; 3 the cluster was unhealthy
     before the run, or faults may remain.
 
     Examples:
@@ -278,6 +279,7 @@ public final class TortureCommand extends Subcommand {
       return Fault.parse(words);
     }
     return Stream.of(Fault.values())
+        .filter(Fault::isDefault)
         .filter(fault -> cluster.getValue() == null || fault != Fault.MEMBERSHIP)
         .toList();
   }

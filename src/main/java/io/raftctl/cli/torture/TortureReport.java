@@ -31,19 +31,37 @@ import org.jspecify.annotations.Nullable;
 
 /// Prints a line for each round, and totals for each fault at the end; or one JSON object at the
 /// end.
-///
-/// @param target the options that determine the faults, with a leading space
-/// @param histories the file for the recorded operations, or null
-/// @param recording records the events of the nodes; null for no recording
-/// @param rounds gets each round that has passed
-record TortureReport(
-    Report report,
-    TorturePlan plan,
-    String target,
-    @Nullable HistoryFile histories,
-    @Nullable RunRecording recording,
-    List<Round> rounds)
-    implements RoundListener {
+final class TortureReport implements RoundListener {
+
+  private final Report report;
+  private final TorturePlan plan;
+  private final String target;
+  private final @Nullable HistoryFile histories;
+  private final @Nullable RunRecording recording;
+  private final List<Round> rounds;
+
+  /// @param target the options that determine the faults, with a leading space
+  /// @param histories the file for the recorded operations, or null
+  /// @param recording records the events of the nodes; null for no recording
+  /// @param rounds gets each round that has passed
+  TortureReport(
+      Report report,
+      TorturePlan plan,
+      String target,
+      @Nullable HistoryFile histories,
+      @Nullable RunRecording recording,
+      List<Round> rounds) {
+    this.report = report;
+    this.plan = plan;
+    this.target = target;
+    this.histories = histories;
+    this.recording = recording;
+    this.rounds = rounds;
+  }
+
+  List<Round> rounds() {
+    return rounds;
+  }
 
   @Override
   public void history(History history) {

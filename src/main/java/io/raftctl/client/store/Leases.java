@@ -13,7 +13,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The leases of a cluster.
-public record Leases(StoreClient store) {
+public final class Leases {
+
+  private final StoreClient store;
+
+  public Leases(StoreClient store) {
+    this.store = store;
+  }
 
   /// A request for a lease, with a new id.
   ///

@@ -8,9 +8,9 @@ import io.raftctl.api.Address;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Deadline;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Json;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.client.AdminClient;
 import io.raftctl.client.ClusterClient;
 import io.raftctl.client.Endpoints;
@@ -167,7 +167,7 @@ public final class WatchFeed implements AutoCloseable {
       String reason = reply.getString("cancel_reason", "the watch was refused");
       Problem refusal = EtcdRefusal.denied(reason);
       boolean mayRepeat =
-          refusal.refusal() == Refusal.INVALID_LOGIN
+          refusal.etcdError() == EtcdError.INVALID_LOGIN
               && endpoints.credentials().logIn().getAsBoolean();
       throw new ClusterException(mayRepeat ? refusal.withCode(ErrorCode.UNAVAILABLE) : refusal);
     }

@@ -13,21 +13,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Starts temporary clusters for `bench` and `torture`.
-///
-/// @param purpose the first word of the clusters' names
-/// @param nodes the number of nodes of each cluster
-/// @param parent the directory for the data. The system's temporary directory is often not on the
-///   disk that should be measured
-/// @param program how a node is started
-/// @param registry lists the clusters while they run
-/// @param tls whether the clusters use TLS
-public record ClusterLauncher(
-    String purpose,
-    int nodes,
-    Path parent,
-    NodeProgram program,
-    ClusterRegistry registry,
-    boolean tls) {
+public final class ClusterLauncher {
+  private final String purpose;
+  private final int nodes;
+  private final Path parent;
+  private final NodeProgram program;
+  private final ClusterRegistry registry;
+  private final boolean tls;
+
+  /// @param purpose the first word of the clusters' names
+  /// @param nodes the number of nodes of each cluster
+  /// @param parent the directory for the data. The system's temporary directory is often not on the
+  ///   disk that should be measured
+  /// @param program how a node is started
+  /// @param registry lists the clusters while they run
+  /// @param tls whether the clusters use TLS
+  public ClusterLauncher(
+      String purpose,
+      int nodes,
+      Path parent,
+      NodeProgram program,
+      ClusterRegistry registry,
+      boolean tls) {
+    this.purpose = purpose;
+    this.nodes = nodes;
+    this.parent = parent;
+    this.program = program;
+    this.registry = registry;
+    this.tls = tls;
+  }
+
+  public int nodes() {
+    return nodes;
+  }
+
   /// Starts a cluster, and returns once every node serves. The cluster ends with this process.
   public TemporaryCluster start() {
     // The process id makes the name unique among running clusters.

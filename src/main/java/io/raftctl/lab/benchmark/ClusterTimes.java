@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /// Measurements that start clusters of their own.
-public record ClusterTimes(ClusterLauncher clusters) {
+public final class ClusterTimes {
   /// How long the JVM takes to compile the code for heartbeats, at 13 heartbeats a second.
   public static final Duration SETTLE = Duration.ofSeconds(60);
 
@@ -16,6 +16,12 @@ public record ClusterTimes(ClusterLauncher clusters) {
 
   /// @param cpuPercent of one processor
   public record NodeCost(String id, boolean leads, double cpuPercent) {}
+
+  private final ClusterLauncher clusters;
+
+  public ClusterTimes(ClusterLauncher clusters) {
+    this.clusters = clusters;
+  }
 
   /// Measures the time from the start of a new cluster to its first accepted write, `runs` times.
   public List<Duration> start(int runs) throws InterruptedException {

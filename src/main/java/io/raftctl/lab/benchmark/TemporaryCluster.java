@@ -15,8 +15,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// A cluster that is deleted when it is closed, or when this process ends.
-public record TemporaryCluster(LocalCluster cluster) implements AutoCloseable {
+public final class TemporaryCluster implements AutoCloseable {
   private static final Duration SETTLED_TIMEOUT = Duration.ofSeconds(30);
+
+  private final LocalCluster cluster;
+
+  public TemporaryCluster(LocalCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public LocalCluster cluster() {
+    return cluster;
+  }
 
   public Endpoints endpoints() {
     return cluster.endpoints("bench");

@@ -1,6 +1,7 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.api.ClusterException;
+import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
 import io.raftctl.lab.cluster.directory.Ports;
 import java.util.OptionalInt;
@@ -29,9 +30,6 @@ public record ClusterPlan(
   public static final int NODES_MAX = 9;
 
   public static final int NODES_DEFAULT = 3;
-
-  /// With more, an election takes longer than people wait.
-  public static final int SLOW_MAX = 50;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,39}");
 
@@ -75,9 +73,9 @@ public record ClusterPlan(
       throw ClusterException.usage(
           "a local cluster has 1 to " + NODES_MAX + " nodes, not " + nodes.getAsInt(), "");
     }
-    if (slow < 1 || slow > SLOW_MAX) {
+    if (slow < 1 || slow > ClusterDescription.SLOW_MAX) {
       throw ClusterException.usage(
-          "--slow must be from 1 to " + SLOW_MAX + ", not " + slow,
+          "--slow must be from 1 to " + ClusterDescription.SLOW_MAX + ", not " + slow,
           "with 20, an election takes about ten seconds");
     }
     int count = nodes.orElse(NODES_DEFAULT);

@@ -4,6 +4,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.file.AtExit;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.cluster.process.NodeProgram;
@@ -25,7 +26,7 @@ final class ClusterStart {
   private final ClusterPlan plan;
   private final ClusterRegistry registry;
   private final NodeProgram program;
-  private final LocalCluster.Preparation preparation;
+  private final ClusterPreparation preparation;
   private final Thread starter = Thread.currentThread();
   private final CountDownLatch over = new CountDownLatch(1);
   private volatile boolean stopRequested;
@@ -34,7 +35,7 @@ final class ClusterStart {
       ClusterPlan plan,
       ClusterRegistry registry,
       NodeProgram program,
-      LocalCluster.Preparation preparation) {
+      ClusterPreparation preparation) {
     this.plan = plan;
     this.registry = registry;
     this.program = program;

@@ -11,6 +11,7 @@ import io.raftctl.client.ReadReply;
 import io.raftctl.lab.cluster.directory.ClusterCertificates;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.observed.ClusterObserver;
@@ -42,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// nodes. If the supervisor is killed, the nodes end by themselves. A process that attaches can
 /// observe and break the nodes; there, [#close] has no effect. Any thread may call.
 public final class LocalCluster implements AutoCloseable {
-  /// Local clusters are not reachable from other machines.
-  public static final String HOST = "127.0.0.1";
 
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -102,20 +101,15 @@ public final class LocalCluster implements AutoCloseable {
     return words;
   }
 
-  /// Prepares the directory of a cluster before its nodes start.
-  @FunctionalInterface
-  public interface Preparation {
-    Preparation NONE = _ -> {};
-
-    void prepare(ClusterDescription cluster);
-  }
-
   /// Starts a cluster, and returns once every node serves. A failed start leaves no process behind.
   /// From its first node on, the cluster ends with this process.
   ///
   /// @param preparation called once, when the directory is reserved
   public static LocalCluster start(
-      ClusterPlan plan, ClusterRegistry registry, NodeProgram program, Preparation preparation) {
+      ClusterPlan plan,
+      ClusterRegistry registry,
+      NodeProgram program,
+      ClusterPreparation preparation) {
     return new ClusterStart(plan, registry, program, preparation).run();
   }
 

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Injects faults into the disk and the clock of one node. A restart of the node ends them.
-///
-/// @param id the id of the node
-/// @param http its port for operators
-public record MachineFaultsClient(String id, String http, ClientCredentials credentials) {
+public final class MachineFaultsClient {
   /// Nodes refuse a longer jump of their clock.
   public static final Duration JUMP_MAX = Duration.ofDays(1);
 
@@ -24,6 +21,22 @@ public record MachineFaultsClient(String id, String http, ClientCredentials cred
   ///   of jumps
   public record FaultEffects(
       long syncsFailed, long syncsSlowed, long writesRefused, long clockReadWrong) {}
+
+  private final String id;
+  private final String http;
+  private final ClientCredentials credentials;
+
+  /// @param id the id of the node
+  /// @param http its port for operators
+  public MachineFaultsClient(String id, String http, ClientCredentials credentials) {
+    this.id = id;
+    this.http = http;
+    this.credentials = credentials;
+  }
+
+  public String id() {
+    return id;
+  }
 
   /// Makes every sync take this much longer.
   public void slowSync(Duration by) {

@@ -102,6 +102,6 @@ final class Stage {
   /// words and exit codes.
   private int report(ClusterException failure) {
     out.append("raftctl: ").append(Problem.oneLine(failure.problem().line())).append('\n').flush();
-    return failure.problem().code().exitCode.code();
+    return failure.problem().code().exitCode().code();
   }
 }

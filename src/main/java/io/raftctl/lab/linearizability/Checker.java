@@ -20,12 +20,19 @@ import java.util.function.BooleanSupplier;
 
 /// Checks a history, one object at a time on each thread. Every object gets a short time first, and
 /// a longer one in each further round, so that a hard object does not delay the others.
-///
-/// @param threads the number of objects that are checked at the same time
-/// @param bytesMax the memory limit of all searches together
-public record Checker(int threads, long bytesMax) {
+public final class Checker {
   private static final long FIRST_STEPS = 1 << 17;
   private static final int STEPS_GROWTH = 8;
+
+  private final int threads;
+  private final long bytesMax;
+
+  /// @param threads the number of objects that are checked at the same time
+  /// @param bytesMax the memory limit of all searches together
+  public Checker(int threads, long bytesMax) {
+    this.threads = threads;
+    this.bytesMax = bytesMax;
+  }
 
   /// Checks the operations on each key.
   ///

@@ -13,7 +13,7 @@ import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
 
 /// The suggestions for Tab: commands, then nodes or keys, depending on the command.
-record Completion(Interpreter interpreter, Monitor monitor) implements Completer {
+final class Completion implements Completer {
   private static final Set<String> VERBS_ON_KEYS =
       Set.of("get", "put", "del", "cas", "incr", "keys", "history", "watch");
   private static final Set<String> VERBS_ON_NODES =
@@ -32,6 +32,14 @@ record Completion(Interpreter interpreter, Monitor monitor) implements Completer
           "cut",
           "clock");
   private static final List<String> NODE_OPTIONS = List.of("--node", "--from", "--to");
+
+  private final Interpreter interpreter;
+  private final Monitor monitor;
+
+  Completion(Interpreter interpreter, Monitor monitor) {
+    this.interpreter = interpreter;
+    this.monitor = monitor;
+  }
 
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {

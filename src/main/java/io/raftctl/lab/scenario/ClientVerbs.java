@@ -7,7 +7,7 @@ import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Times;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.node.NodePicture;
+import io.raftctl.lab.simulation.world.NodePicture;
 import io.raftctl.node.Answer;
 import io.raftctl.node.CommandEnvelope;
 import io.raftctl.node.NodeStatus;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The verbs of clients and operators of a simulated cluster, with the syntax and the output of the
 /// command line.
-record ClientVerbs(ScenarioCluster cluster) {
+final class ClientVerbs {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final String STILL = "it may still take effect";
   private static final int NEGATIVE = 1;
@@ -92,6 +92,12 @@ record ClientVerbs(ScenarioCluster cluster) {
       line.require(words.size() == 2 && words.getFirst().equals(action));
       return words.getLast();
     }
+  }
+
+  private final ScenarioCluster cluster;
+
+  ClientVerbs(ScenarioCluster cluster) {
+    this.cluster = cluster;
   }
 
   List<Verb> all() {

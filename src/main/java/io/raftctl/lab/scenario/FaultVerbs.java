@@ -14,7 +14,15 @@ import java.util.List;
 
 /// The verbs that only a simulation can run: damage to disks, and the actions in the recorded run
 /// of a seed, whose outcome the script does not await.
-record FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
+final class FaultVerbs {
+  private final ScenarioCluster cluster;
+  private final ScenarioSetup setup;
+
+  FaultVerbs(ScenarioCluster cluster, ScenarioSetup setup) {
+    this.cluster = cluster;
+    this.setup = setup;
+  }
+
   List<Verb> all() {
     List<Verb> verbs = new ArrayList<>();
     verbs.add(OTHER.verb("rot NODE INDEX", "Damage an entry of a node that is down", this::rot));

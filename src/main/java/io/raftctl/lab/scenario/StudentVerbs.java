@@ -8,7 +8,7 @@ import io.raftctl.api.Table;
 import io.raftctl.lab.script.Line;
 import io.raftctl.lab.script.Verb;
 import io.raftctl.lab.simulation.ScriptedWorld;
-import io.raftctl.lab.simulation.node.NodePicture;
+import io.raftctl.lab.simulation.world.NodePicture;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.role.NodeRole;

@@ -24,16 +24,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A local cluster of node processes. It adds the commands of raftctl, and the verbs for its page.
-///
-/// @param lasts the time after which faults end by themselves; null if they do not
-public record ProcessCluster(
-    LocalCluster local, CommandLine commandLine, ClusterPages pages, @Nullable Duration lasts)
-    implements Cluster {
+public final class ProcessCluster implements Cluster {
   private static final List<String> SIMULATED_ONLY =
       List.of("seed", "features", "message-bytes", "snapshot-bytes", "rot");
 
   // Long enough for an election, such as after the removal of a leader.
   private static final Duration MEMBERS_WAIT_MAX = Duration.ofSeconds(2);
+
+  private final LocalCluster local;
+  private final CommandLine commandLine;
+  private final ClusterPages pages;
+  private final @Nullable Duration lasts;
+
+  /// @param lasts the time after which faults end by themselves; null if they do not
+  public ProcessCluster(
+      LocalCluster local, CommandLine commandLine, ClusterPages pages, @Nullable Duration lasts) {
+    this.local = local;
+    this.commandLine = commandLine;
+    this.pages = pages;
+    this.lasts = lasts;
+  }
 
   public ProcessCluster(LocalCluster local, CommandLine commandLine, ClusterPages pages) {
     this(local, commandLine, pages, null);
@@ -54,11 +64,11 @@ public record ProcessCluster(
   public List<Verb> verbs() {
     List<Verb> verbs = new ArrayList<>();
     verbs.add(ClusterVerbs.DELAY);
-    verbs.add(NODES.verb("open", "Open the live page in a browser", this::open));
+    verbs.add(NODES.verb("open", "Open the web UI in a browser", this::open));
     verbs.add(
         NODES.verb(
             "save FILE [last TIME]",
-            "Write what happened as a page (default: the last hour)",
+            "Write an HTML report of what happened (default: the last hour)",
             this::save));
     verbs.add(Verb.Kind.SETTING.verb("nodes N", "Check the number of nodes", this::requireSize));
     for (String name : commandLine.names()) {

@@ -6,15 +6,16 @@ import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.fault.Cut;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.DiskFault;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Draws faults and injects them at random times, until the world settles.
 ///
@@ -126,7 +127,11 @@ final class FaultSchedule {
             new FaultKind(1, config.has(FaultConfig.FLAPS), _ -> flap(1 + random.nextInt(8))),
             new FaultKind(1, config.has(FaultConfig.STORMS), _ -> storm(1 + random.nextInt(30))),
             new FaultKind(1, config.has(FaultConfig.JUMPS), this::jump));
-    return load.named() ? all.stream().filter(FaultKind::enabled).toList() : all;
+    // A world that the seed draws has crashes instead of rolling restarts.
+    FaultKind restarts = new FaultKind(1, config.has(FaultConfig.RESTARTS), _ -> restart(nodes));
+    return load.named()
+        ? Stream.concat(all.stream(), Stream.of(restarts)).filter(FaultKind::enabled).toList()
+        : all;
   }
 
   private void kill(SimulatedNode node) {
@@ -325,6 +330,27 @@ final class FaultSchedule {
     if (times > 1) {
       after(timeout + random.nextLong(4 * timeout), () -> flap(times - 1));
     }
+  }
+
+  /// Restarts the running nodes one at a time. A leader first transfers its leadership.
+  private void restart(List<SimulatedNode> remaining) {
+    if (remaining.isEmpty()) {
+      return;
+    }
+    SimulatedNode node = remaining.getFirst();
+    long timeout = config.core().electionMicros();
+    if (node.leads()) {
+      perform(new Action.HandOver(node.id(), null));
+    }
+    after(
+        timeout,
+        () -> {
+          if (node.running()) {
+            kill(node);
+            start(node);
+          }
+        });
+    after(3 * timeout, () -> restart(remaining.subList(1, remaining.size())));
   }
 
   /// Crashes several nodes one after another; each restarts soon.

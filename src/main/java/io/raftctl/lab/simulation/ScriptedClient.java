@@ -1,6 +1,6 @@
 package io.raftctl.lab.simulation;
 
-import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.NodeId;
 import java.util.ArrayList;
@@ -10,12 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A client or an operator in a [ScriptedWorld], who waits for the answer to each request. Time
 /// passes meanwhile.
-record ScriptedClient(ScriptedWorld world) {
+final class ScriptedClient {
   private static final long RETRY_MICROS = 20_000;
 
   /// Sends a request to a node once.
   interface Attempt {
     void send(SimulatedNode node, Consumer<Answer> done);
+  }
+
+  private final ScriptedWorld world;
+
+  ScriptedClient(ScriptedWorld world) {
+    this.world = world;
   }
 
   /// Repeats a request until there is an answer or the time is over.

@@ -11,14 +11,14 @@ import io.raftctl.lab.simulation.client.SimulatedClients;
 import io.raftctl.lab.simulation.client.SimulatedSession;
 import io.raftctl.lab.simulation.config.WorldConfig;
 import io.raftctl.lab.simulation.disk.EntryRot;
-import io.raftctl.lab.simulation.node.NodePicture;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.RunObservers;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.RandomSources;
 import io.raftctl.lab.simulation.world.HarmFinder;
 import io.raftctl.lab.simulation.world.InjectedBug;
+import io.raftctl.lab.simulation.world.NodePicture;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
@@ -253,7 +253,7 @@ public final class ScriptedWorld {
       SimulatedSession session = workload.newSession(known(to), false);
       node.submit(session.header(session.next()), command.getBytes(UTF_8), done);
     }
-    passUntil(() -> node.run() == null || node.run().inbox.isEmpty(), TURN_MICROS_MAX);
+    passUntil(() -> node.run() == null || !node.run().hasInput(), TURN_MICROS_MAX);
   }
 
   /// The members as the node knows them.

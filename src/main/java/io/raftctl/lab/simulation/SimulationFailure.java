@@ -2,9 +2,9 @@ package io.raftctl.lab.simulation;
 
 import io.raftctl.lab.simulation.fault.RunOptions;
 import io.raftctl.lab.simulation.invariants.Violation;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.script.Script;
 import io.raftctl.lab.simulation.time.Trace;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import java.util.ArrayList;
 import java.util.List;
 

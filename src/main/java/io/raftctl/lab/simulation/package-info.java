@@ -15,21 +15,20 @@
 /// 1. [io.raftctl.lab.simulation.Simulation]: the run of one seed.
 /// 2. [io.raftctl.lab.simulation.ScriptedWorld]: a world, and the actions that are possible in it.
 ///    Each action is recorded, so that a run can be repeated and shrunk (package `script`).
-/// 3. The package `world`: the nodes together, and their network.
-/// 4. The package `node`: a machine with a disk, and the node on it.
-/// 5. The package `client`: the clients, which reach the services of a node.
-/// 6. The package `invariants`: the rules that must hold in every world. `FinalAgreement`: the
+/// 3. The package `world`: the machines with their nodes and disks, and their network.
+/// 4. The package `client`: the clients, which reach the services of a node.
+/// 5. The package `invariants`: the rules that must hold in every world. `FinalAgreement`: the
 ///    state that a cluster must reach after the last fault.
-/// 7. The package `coverage`: how much the seeds have tested.
+/// 6. The package `coverage`: how much the seeds have tested.
 ///
 /// The packages `config` and `fault` describe a world and its faults. `time` has the event queue
 /// and the trace, and `observers` records a run for reports and pages.
 ///
 /// The loop, the core, the storage format, recovery, pending requests, the state machine, the
 /// choice of peers' addresses, the service layer and the decisions of the store's clients are
-/// production code. Threads, the entrances with their wire formats, and the real file system are
-/// not simulated; the end-to-end tests cover them. `MembershipRequests` sends the same requests as
-/// a server whose node joins or has moved.
+/// production code. Threads, the APIs with their wire formats, and the real file system are not
+/// simulated; the end-to-end tests cover them. `MembershipRequests` sends the same requests as a
+/// server whose node joins or has moved.
 ///
 /// The package imports `service` and everything below it, `node.events`, `linearizability`, and the
 /// logic of `client`. It never reads a clock, starts a thread, or iterates in hash order, so the

@@ -24,14 +24,29 @@ import java.util.TreeMap;
 
 /// Finds the members of a remote cluster, and checks that it is healthy before the first fault.
 /// These checks change nothing in the cluster.
-///
-/// @param addresses the nodes' client addresses by id
-record RemoteCluster(
-    Members members,
-    SortedMap<String, String> addresses,
-    NodeProbe probe,
-    ClusterObserver observer) {
+final class RemoteCluster {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final Members members;
+  private final SortedMap<String, String> addresses;
+  private final NodeProbe probe;
+  private final ClusterObserver observer;
+
+  /// @param addresses the nodes' client addresses by id
+  RemoteCluster(
+      Members members,
+      SortedMap<String, String> addresses,
+      NodeProbe probe,
+      ClusterObserver observer) {
+    this.members = members;
+    this.addresses = addresses;
+    this.probe = probe;
+    this.observer = observer;
+  }
+
+  SortedMap<String, String> addresses() {
+    return addresses;
+  }
 
   /// Finds all members. An address from the user replaces the address that the cluster has for the
   /// same node, since the user knows which addresses this machine can reach.

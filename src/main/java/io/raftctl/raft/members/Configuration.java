@@ -174,7 +174,7 @@ public record Configuration(
   }
 
   /// Whether the nodes for which `agrees` holds are a majority. Without voters there is none.
-  public boolean decided(Predicate<NodeId> agrees) {
+  public boolean hasQuorum(Predicate<NodeId> agrees) {
     return majority(voters, agrees) && (!joint() || majority(outgoing, agrees));
   }
 
@@ -189,12 +189,12 @@ public record Configuration(
 
   /// The highest number that a majority has reached. In a joint configuration, both majorities must
   /// have reached it.
-  public long reached(ToLongFunction<NodeId> number) {
-    long here = reached(voters, number);
-    return joint() ? Math.min(here, reached(outgoing, number)) : here;
+  public long quorumIndex(ToLongFunction<NodeId> number) {
+    long here = quorumIndex(voters, number);
+    return joint() ? Math.min(here, quorumIndex(outgoing, number)) : here;
   }
 
-  private static long reached(SortedSet<NodeId> nodes, ToLongFunction<NodeId> number) {
+  private static long quorumIndex(SortedSet<NodeId> nodes, ToLongFunction<NodeId> number) {
     if (nodes.isEmpty()) {
       return 0;
     }

@@ -52,9 +52,9 @@ public final class Connections {
   private static final int DRAIN_CHECK_MILLIS = 5;
 
   /// The bytes of the messages of etcd's services. Any thread may read them.
-  public final LongAdder etcdSentBytes = new LongAdder();
+  private final LongAdder etcdSentBytes = new LongAdder();
 
-  public final LongAdder etcdReceivedBytes = new LongAdder();
+  private final LongAdder etcdReceivedBytes = new LongAdder();
   private volatile int openCount;
 
   private final Budget budget;
@@ -100,6 +100,14 @@ public final class Connections {
     this.clientsMax = clientsMax;
     this.operatorsMax = Math.min(OPERATORS_MAX, budget.limit(Share.ALLOWANCE) / TLS_BYTES / 2);
     var _ = thread.scheduleAtFixedRate(this::passSecond, 1, 1, TimeUnit.SECONDS);
+  }
+
+  public LongAdder etcdSentBytes() {
+    return etcdSentBytes;
+  }
+
+  public LongAdder etcdReceivedBytes() {
+    return etcdReceivedBytes;
   }
 
   /// Registers a new connection. Closes it if members and operators use the whole allowance, or if

@@ -27,7 +27,7 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
 
   private static final String PEERS = "/raftctl.v1.Peer/";
   private static final String RELAY = "/raftctl.v1.Relay/";
-  private static final AsciiString PASSED_ON = AsciiString.of("raftctl-passed-on");
+  private static final AsciiString FORWARDED = AsciiString.of("raftctl-passed-on");
   private static final String PROBE = "/grpc.health.v1.Health/Check";
 
   private final Connection connection;
@@ -90,7 +90,7 @@ public final class GrpcCalls implements ServerConnection.Listener, Connection.Pr
     }
     String path = stream.path();
     boolean isOfPeer = path.startsWith(PEERS);
-    boolean isForwarded = path.startsWith(RELAY) || stream.hasHeader(PASSED_ON);
+    boolean isForwarded = path.startsWith(RELAY) || stream.hasHeader(FORWARDED);
     if ((isOfPeer || isForwarded) && isNode()) {
       becomeMember();
     }

@@ -44,7 +44,7 @@ public final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   /// Counts a request for the metrics.
   void received(Object request) {
     if (isOfEtcd) {
-      call.connection().all.etcdReceivedBytes.add(LazyMessage.lengthOf(request));
+      call.connection().all.etcdReceivedBytes().add(LazyMessage.lengthOf(request));
     }
   }
 
@@ -58,7 +58,7 @@ public final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   public void sendMessage(A message) {
     Object reply = message instanceof MessageView ? LazyMessage.ofReply(message) : message;
     if (isOfEtcd) {
-      call.connection().all.etcdSentBytes.add(LazyMessage.lengthOf(reply));
+      call.connection().all.etcdSentBytes().add(LazyMessage.lengthOf(reply));
     }
     delegate().sendMessage((A) reply);
   }

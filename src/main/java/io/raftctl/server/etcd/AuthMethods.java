@@ -7,7 +7,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.proto.etcd.AuthGrpc;
 import io.raftctl.proto.etcd.AuthRoleGetRequest;
 import io.raftctl.proto.etcd.AuthRoleGetResponse;
@@ -40,9 +40,21 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// The methods for users, roles and logins.
-public record AuthMethods(UserService users, StoreService store, EtcdLink link, EtcdIds ids) {
+public final class AuthMethods {
   /// The permission that etcd shows for the role root.
   private static final KeyGrant ALL_KEYS = new KeyGrant(KeyGrant.Kind.READ_WRITE, "", "00");
+
+  private final UserService users;
+  private final StoreService store;
+  private final EtcdLink link;
+  private final EtcdIds ids;
+
+  public AuthMethods(UserService users, StoreService store, EtcdLink link, EtcdIds ids) {
+    this.users = users;
+    this.store = store;
+    this.link = link;
+    this.ids = ids;
+  }
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
@@ -140,7 +152,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
 
   private static UserChange grant(AuthRoleGrantPermissionRequest request) {
     if (!request.hasPerm()) {
-      throw new RequestException(Refusal.PERMISSION_NOT_GIVEN);
+      throw new RequestException(EtcdError.PERMISSION_NOT_GIVEN);
     }
     KeyGrant keys = AuthRecords.grant(request.getPerm());
     return new UserChange(Kind.ROLE_GRANT_PERMISSION, request.getName()).withKeys(keys);
@@ -158,7 +170,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
   private static AuthUserGetResponse user(AuthUserGetRequest request, UserTable table) {
     UserTable.User user = table.users().get(request.getName());
     if (user == null) {
-      throw new RequestException(Refusal.USER_NOT_FOUND);
+      throw new RequestException(EtcdError.USER_NOT_FOUND);
     }
     return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
   }
@@ -166,7 +178,7 @@ public record AuthMethods(UserService users, StoreService store, EtcdLink link, 
   private static AuthRoleGetResponse role(AuthRoleGetRequest request, UserTable table) {
     List<KeyGrant> grants = table.roles().get(request.getRole());
     if (grants == null) {
-      throw new RequestException(Refusal.ROLE_NOT_FOUND);
+      throw new RequestException(EtcdError.ROLE_NOT_FOUND);
     }
     List<KeyGrant> shown = request.getRole().equals(UserTable.ROOT) ? List.of(ALL_KEYS) : grants;
     return AuthRoleGetResponse.newBuilder()

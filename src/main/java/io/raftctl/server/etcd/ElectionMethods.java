@@ -28,7 +28,7 @@ import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -47,8 +47,18 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// The methods for locks and elections. A client holds a lock, or leads, until its key is deleted.
-public record ElectionMethods(StoreService store, Node node, EtcdIds ids) {
+public final class ElectionMethods {
   private static final String NOT_LEADER = "election: not leader";
+
+  private final StoreService store;
+  private final Node node;
+  private final EtcdIds ids;
+
+  public ElectionMethods(StoreService store, Node node, EtcdIds ids) {
+    this.store = store;
+    this.node = node;
+    this.ids = ids;
+  }
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
@@ -87,7 +97,7 @@ public record ElectionMethods(StoreService store, Node node, EtcdIds ids) {
               RequestException problem = RequestException.of(failure);
               caller.denials().accept(problem);
               String text =
-                  GrpcProblems.encode(problem, Entrance.ETCD).getStatus().getDescription();
+                  GrpcProblems.encode(problem, ClientApi.ETCD).getStatus().getDescription();
               throw Status.UNKNOWN.withDescription(text).asRuntimeException();
             });
     var _ =

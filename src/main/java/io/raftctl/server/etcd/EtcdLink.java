@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Cancellation;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
@@ -204,7 +204,7 @@ public final class EtcdLink implements LeaderLink {
   private static Throwable problem(Throwable failure) {
     return switch (RequestException.unwrap(failure)) {
       case PeerChannels.NoAnswerException silence ->
-          silence.sent() ? new RequestException(Refusal.CONNECTION_LOST) : unsent();
+          silence.sent() ? new RequestException(EtcdError.CONNECTION_LOST) : unsent();
       case StatusRuntimeException refusal -> GrpcProblems.decode(refusal);
       default -> failure;
     };

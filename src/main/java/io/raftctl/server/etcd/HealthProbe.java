@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Answers etcd's probes `/health`, `/livez` and `/readyz`. A check returns the reason of its
 /// failure, or an empty text.
-public record HealthProbe(ServedNode served, StoreService store, AdminService admin) {
+public final class HealthProbe {
   /// The time limit of a probe, as in etcd.
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
 
@@ -40,6 +40,16 @@ public record HealthProbe(ServedNode served, StoreService store, AdminService ad
     String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  private final ServedNode served;
+  private final StoreService store;
+  private final AdminService admin;
+
+  public HealthProbe(ServedNode served, StoreService store, AdminService admin) {
+    this.served = served;
+    this.store = store;
+    this.admin = admin;
   }
 
   /// Checks whether a leader answers, whether this node has caught up since its start, and whether

@@ -22,7 +22,7 @@ import io.raftctl.proto.v1.RelayGrpc;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.StoreService;
 import io.raftctl.store.request.Request;
@@ -36,11 +36,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The methods that read and write keys, and the relay, which takes many puts in one call.
-///
-/// @param requestBytesMax the largest write
-public record KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
+public final class KvMethods {
   /// etcd's server takes messages that are larger than the largest write by this much.
   private static final int MESSAGE_BYTES_MORE = 512 << 10;
+
+  private final StoreService store;
+  private final EtcdIds ids;
+  private final int requestBytesMax;
+
+  /// @param requestBytesMax the largest write
+  public KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
+    this.store = store;
+    this.ids = ids;
+    this.requestBytesMax = requestBytesMax;
+  }
 
   /// A transaction needs the role `WRITE` only if it may write.
   public List<RpcMethod<?, ?>> all() {
@@ -140,7 +149,7 @@ public record KvMethods(StoreService store, EtcdIds ids, int requestBytesMax) {
       PutResponse reply = StoreReplies.put(ids.header(result.revision()), result);
       return PutOutcome.newBuilder().setReply(reply).build();
     }
-    StatusRuntimeException error = GrpcProblems.encode(failure, Entrance.ETCD);
+    StatusRuntimeException error = GrpcProblems.encode(failure, ClientApi.ETCD);
     return PutOutcome.newBuilder()
         .setStatus(error.getStatus().getCode().value())
         .setDescription(Objects.toString(error.getStatus().getDescription(), ""))

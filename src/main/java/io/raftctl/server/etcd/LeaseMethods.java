@@ -27,7 +27,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The methods that grant, renew, list and end leases.
-public record LeaseMethods(StoreService store, EtcdIds ids) {
+public final class LeaseMethods {
+  private final StoreService store;
+  private final EtcdIds ids;
+
+  public LeaseMethods(StoreService store, EtcdIds ids) {
+    this.store = store;
+    this.ids = ids;
+  }
+
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         RpcMethod.unary(LeaseGrpc.getLeaseGrantMethod(), WRITE, this::grant),

@@ -5,7 +5,7 @@ import static io.raftctl.security.ClientRole.READ;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.grpc.Status;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.proto.etcd.AlarmRequest;
 import io.raftctl.proto.etcd.AlarmRequest.AlarmAction;
@@ -37,11 +37,24 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// The methods that show and change the state of this node.
-///
-/// @param sizeBytesMax as in [EtcdSettings]
-public record MaintenanceMethods(
-    ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long sizeBytesMax) {
+public final class MaintenanceMethods {
   private static final Duration TRANSFER_MAX = Duration.ofSeconds(4);
+
+  private final ServedNode served;
+  private final StoreService store;
+  private final AdminService admin;
+  private final EtcdIds ids;
+  private final long sizeBytesMax;
+
+  /// @param sizeBytesMax as in [EtcdSettings]
+  public MaintenanceMethods(
+      ServedNode served, StoreService store, AdminService admin, EtcdIds ids, long sizeBytesMax) {
+    this.served = served;
+    this.store = store;
+    this.admin = admin;
+    this.ids = ids;
+    this.sizeBytesMax = sizeBytesMax;
+  }
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
@@ -118,7 +131,7 @@ public record MaintenanceMethods(
       throw Status.FAILED_PRECONDITION
           .withDescription(
               "the node is still full, and its alarm ends by itself once it has room; "
-                  + Refusal.NO_SPACE.problem().hint())
+                  + EtcdError.NO_SPACE.problem().hint())
           .asRuntimeException();
     }
     return change(caller, member, false);
@@ -166,14 +179,14 @@ public record MaintenanceMethods(
       Caller caller, MoveLeaderRequest request) {
     NodeStatus now = served.node().status();
     if (!now.leads()) {
-      throw new RequestException(Refusal.NOT_LEADER);
+      throw new RequestException(EtcdError.NOT_LEADER);
     }
     NodeId target =
         now.members().members().stream()
             .filter(node -> EtcdIds.ofMember(node) == request.getTargetID())
             .filter(node -> !now.members().learners().contains(node))
             .findAny()
-            .orElseThrow(() -> new RequestException(Refusal.BAD_TRANSFEREE));
+            .orElseThrow(() -> new RequestException(EtcdError.BAD_TRANSFEREE));
     if (target.equals(now.id())) {
       return completedFuture(MoveLeaderResponse.getDefaultInstance());
     }
@@ -182,7 +195,7 @@ public record MaintenanceMethods(
         .handle(
             (_, failure) -> {
               if (failure != null) {
-                throw new RequestException(Refusal.TIMED_OUT);
+                throw new RequestException(EtcdError.TIMED_OUT);
               }
               return MoveLeaderResponse.getDefaultInstance();
             });

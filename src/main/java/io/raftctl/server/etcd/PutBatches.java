@@ -1,7 +1,7 @@
 package io.raftctl.server.etcd;
 
 import io.grpc.Status;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Cancellation;
 import io.raftctl.proto.etcd.PutRequest;
 import io.raftctl.proto.v1.PutBatch;
@@ -170,7 +170,7 @@ final class PutBatches {
       if (failure != null) {
         result.completeExceptionally(failure);
       } else if (reply.getOutcomesCount() != batch.size()) {
-        result.completeExceptionally(new RequestException(Refusal.CONNECTION_LOST));
+        result.completeExceptionally(new RequestException(EtcdError.CONNECTION_LOST));
       } else {
         complete(reply.getOutcomes(position), result);
       }

@@ -1,7 +1,7 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.proto.etcd.Compare;
 import io.raftctl.proto.etcd.DeleteRangeRequest;
 import io.raftctl.proto.etcd.PutRequest;
@@ -35,7 +35,7 @@ final class StoreRequests {
 
   private StoreRequests() {}
 
-  private static <T> T known(List<T> values, int number, Refusal unknown) {
+  private static <T> T known(List<T> values, int number, EtcdError unknown) {
     if (number < 0 || number >= values.size()) {
       throw new RequestException(unknown);
     }
@@ -48,8 +48,8 @@ final class StoreRequests {
         range.getRevision(),
         range.getLimit(),
         new Request.Sort(
-            known(SORT_TARGETS, range.getSortTargetValue(), Refusal.INVALID_SORT_OPTION),
-            known(DIRECTIONS, range.getSortOrderValue(), Refusal.INVALID_SORT_OPTION)),
+            known(SORT_TARGETS, range.getSortTargetValue(), EtcdError.INVALID_SORT_OPTION),
+            known(DIRECTIONS, range.getSortOrderValue(), EtcdError.INVALID_SORT_OPTION)),
         range.getKeysOnly(),
         range.getCountOnly(),
         new Request.Bounds(range.getMinModRevision(), range.getMaxModRevision()),
@@ -86,7 +86,7 @@ final class StoreRequests {
             case REQUEST_PUT -> put(operation.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(operation.getRequestDeleteRange());
             case REQUEST_TXN -> txn(operation.getRequestTxn());
-            case REQUEST_NOT_SET -> throw new RequestException(Refusal.KEY_NOT_FOUND);
+            case REQUEST_NOT_SET -> throw new RequestException(EtcdError.KEY_NOT_FOUND);
           });
     }
     return converted;
@@ -95,8 +95,8 @@ final class StoreRequests {
   private static Request.Compare compare(Compare compare) {
     return new Request.Compare(
         keys(compare.getKey(), compare.getRangeEnd()),
-        known(COMPARE_TARGETS, compare.getTargetValue(), Refusal.UNKNOWN_COMPARISON),
-        known(RELATIONS, compare.getResultValue(), Refusal.UNKNOWN_COMPARISON),
+        known(COMPARE_TARGETS, compare.getTargetValue(), EtcdError.UNKNOWN_COMPARISON),
+        known(RELATIONS, compare.getResultValue(), EtcdError.UNKNOWN_COMPARISON),
         number(compare),
         bytes(compare.getValue()));
   }

@@ -1,8 +1,8 @@
 package io.raftctl.server.etcd;
 
 import com.google.protobuf.ByteString;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.proto.etcd.WatchCreateRequest;
 import io.raftctl.proto.etcd.WatchCreateRequest.FilterType;
 import io.raftctl.proto.etcd.WatchGrpc;
@@ -11,7 +11,7 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.server.connection.MessageView;
 import io.raftctl.server.grpc.GrpcProblems;
 import io.raftctl.server.grpc.RpcMethod;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.store.watch.WatchOptions;
 import io.raftctl.service.store.watch.WatchReply;
 import io.raftctl.service.store.watch.WatchRequest;
@@ -22,9 +22,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The method that reports changes of keys.
-public record WatchMethod(WatchService watches, EtcdIds ids) {
+public final class WatchMethod {
   /// The size beyond which a reply is split, if the client allows it.
   private static final long FRAGMENT_BYTES_MAX = 2 << 20;
+
+  private final WatchService watches;
+  private final EtcdIds ids;
+
+  public WatchMethod(WatchService watches, EtcdIds ids) {
+    this.watches = watches;
+    this.ids = ids;
+  }
 
   public RpcMethod<?, ?> method() {
     EncodedEvents shared = new EncodedEvents();
@@ -32,7 +40,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
         RpcMethod.withViews(WatchGrpc.getWatchMethod()),
         ClientRole.READ,
         (caller, client) -> {
-          EncodedEvents encoded = caller.entrance() == Entrance.HTTP ? null : shared;
+          EncodedEvents encoded = caller.api() == ClientApi.HTTP ? null : shared;
           return watches
               .open(caller, client.encoding(reply -> encode(reply, encoded)))
               .decoding(WatchMethod::decode);
@@ -78,7 +86,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
           List.of(
               reply(id, revision)
                   .setCanceled(true)
-                  .setCancelReason(GrpcProblems.cancelReason(Refusal.PERMISSION_DENIED))
+                  .setCancelReason(GrpcProblems.cancelReason(EtcdError.PERMISSION_DENIED))
                   .build());
       case WatchReply.Compacted(long id, long oldest) -> // As in etcd, -1 stands for 0.
           List.of(
@@ -94,7 +102,7 @@ public record WatchMethod(WatchService watches, EtcdIds ids) {
   }
 
   private static String text(Problem reason) {
-    Refusal known = reason.refusal();
+    EtcdError known = reason.etcdError();
     return known == null ? reason.message() : GrpcProblems.cancelReason(known);
   }
 

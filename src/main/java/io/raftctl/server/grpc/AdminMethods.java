@@ -25,9 +25,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /// The methods for operators and for other nodes ([PeerAdmin]).
-public record AdminMethods(ServedNode served, MemberService members) {
-  public AdminMethods {
+public final class AdminMethods {
+
+  private final ServedNode served;
+  private final MemberService members;
+
+  public AdminMethods(ServedNode served, MemberService members) {
     WireStatus.load();
+    this.served = served;
+    this.members = members;
   }
 
   public List<RpcMethod<?, ?>> all() {

@@ -10,8 +10,8 @@ import io.raftctl.api.RequestId;
 import io.raftctl.node.Node;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Entrance;
 import io.raftctl.transport.grpc.ShownCertificate;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -37,7 +37,7 @@ public final class CallHeaders {
   private static final Metadata.Key<String> TOKEN = text("token");
   private static final Metadata.Key<String> SESSION = text("raftctl-session");
   private static final Metadata.Key<String> SEQUENCE = text("raftctl-seq");
-  private static final Metadata.Key<String> PASSED_ON = text("raftctl-passed-on");
+  private static final Metadata.Key<String> FORWARDED = text("raftctl-passed-on");
   private static final Metadata.Key<String> API_VERSION = text("client-api-version");
 
   private static final Metadata.Key<String> HAS_LEADER = text("hasleader");
@@ -84,12 +84,12 @@ public final class CallHeaders {
   /// The caller with the choices of the current call. Only the methods of etcd take them from
   /// headers.
   static Caller read(Caller admitted, Metadata headers) {
-    if (admitted.entrance() == Entrance.RAFTCTL) {
+    if (admitted.api() == ClientApi.RAFTCTL) {
       return admitted;
     }
     Caller caller = admitted.withWriteId(writeId(headers));
 
-    if (!headers.containsKey(PASSED_ON)) {
+    if (!headers.containsKey(FORWARDED)) {
       return caller;
     }
     byte[] prefix = headers.get(PREFIX);
@@ -113,7 +113,7 @@ public final class CallHeaders {
     if (user != null) {
       headers.put(USER, user.getBytes(UTF_8));
     }
-    headers.put(PASSED_ON, "1");
+    headers.put(FORWARDED, "1");
     headers.put(PREFIX, client.permissions().prefix().getBytes(UTF_8));
     RequestId id = client.writeId();
     if (id != null) {

@@ -21,7 +21,15 @@ import java.util.concurrent.CompletableFuture;
 
 /// The methods for commands: the stream, the outcome of earlier commands, and the method of the Go
 /// project from which raftctl grew.
-public record CommandMethods(CommandService commands, IoThread io) {
+public final class CommandMethods {
+  private final CommandService commands;
+  private final IoThread io;
+
+  public CommandMethods(CommandService commands, IoThread io) {
+    this.commands = commands;
+    this.io = io;
+  }
+
   public List<RpcMethod<?, ?>> all() {
     return List.of(
         new RpcMethod<>(

@@ -3,9 +3,9 @@ package io.raftctl.server.grpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.grpc.NodeRefusal;
 import java.util.Locale;
@@ -21,27 +21,27 @@ public final class GrpcProblems {
 
   private GrpcProblems() {}
 
-  /// @param failure a problem, or a status that an entrance has made itself
-  public static StatusRuntimeException encode(Throwable failure, Entrance entrance) {
-    return encode(failure, entrance, false);
+  /// @param failure a problem, or a status that an API has made itself
+  public static StatusRuntimeException encode(Throwable failure, ClientApi api) {
+    return encode(failure, api, false);
   }
 
   /// @param isRecent whether the client is one of etcd 3.5 or later. It asks another node only if a
   ///   learner's refusal has the code of its release
-  static StatusRuntimeException encode(Throwable failure, Entrance entrance, boolean isRecent) {
+  static StatusRuntimeException encode(Throwable failure, ClientApi api, boolean isRecent) {
     if (RequestException.unwrap(failure) instanceof StatusRuntimeException made) {
       return made;
     }
     RequestException problem = RequestException.of(failure);
-    Refusal refusal = problem.refusal();
-    if (refusal != null && entrance != Entrance.RAFTCTL) {
-      boolean hasNewCode = isRecent && refusal == Refusal.NOT_FOR_LEARNERS;
+    EtcdError refusal = problem.refusal();
+    if (refusal != null && api != ClientApi.RAFTCTL) {
+      boolean hasNewCode = isRecent && refusal == EtcdError.NOT_FOR_LEARNERS;
       Status.Code code = hasNewCode ? Status.Code.FAILED_PRECONDITION : code(refusal.status());
       return NodeRefusal.refusal(
           code.toStatus().withDescription(ETCD_PREFIX + problem.problem().etcdText()), ETCD);
     }
     Status status =
-        code(problem.code().grpcStatus).toStatus().withDescription(problem.problem().line());
+        code(problem.code().grpcStatus()).toStatus().withDescription(problem.problem().line());
     return NodeRefusal.refusal(status, problem.code().text(), problem.hint(), problem.kind());
   }
 
@@ -58,20 +58,21 @@ public final class GrpcProblems {
   }
 
   /// A refusal as etcd writes it into the reply that cancels a watch.
-  public static String cancelReason(Refusal refusal) {
+  public static String cancelReason(EtcdError refusal) {
     return "rpc error: code = %s desc = %s%s"
         .formatted(label(code(refusal.status())), ETCD_PREFIX, refusal.text());
   }
 
   /// Reads the refusal of another node ([NodeRefusal#is]).
   ///
-  /// @return a [RequestException], or the same status if it is an error of etcd without a [Refusal]
+  /// @return a [RequestException], or the same status if it is an error of etcd without a
+  ///   [EtcdError]
   public static RuntimeException decode(StatusRuntimeException error) {
     String line = String.valueOf(error.getStatus().getDescription());
     String code = NodeRefusal.code(error);
     if (code.equals(ETCD)) {
       String reason = line.substring(line.startsWith(ETCD_PREFIX) ? ETCD_PREFIX.length() : 0);
-      Refusal refusal = Refusal.find(reason);
+      EtcdError refusal = EtcdError.find(reason);
       if (refusal == null) {
         return error;
       }
@@ -80,13 +81,13 @@ public final class GrpcProblems {
           usual.explainedAs(usual.code(), reason, usual.hint()).knownAs(refusal, reason));
     }
     Problem problem = NodeRefusal.problem(error, ErrorCode.of(code), line);
-    Refusal refusal = Refusal.find(problem.message());
+    EtcdError refusal = EtcdError.find(problem.message());
     return new RequestException(
         refusal == null ? problem : problem.knownAs(refusal, refusal.text()),
         NodeRefusal.kind(error));
   }
 
-  private static Status.Code code(Refusal.Status status) {
+  private static Status.Code code(EtcdError.Status status) {
     return Status.Code.valueOf(status.name());
   }
 }

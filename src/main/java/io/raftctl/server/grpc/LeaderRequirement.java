@@ -1,6 +1,6 @@
 package io.raftctl.server.grpc;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Background;
@@ -36,7 +36,7 @@ public final class LeaderRequirement {
 
   public void check() {
     if (hasLostLeader()) {
-      throw new RequestException(Refusal.NO_LEADER);
+      throw new RequestException(EtcdError.NO_LEADER);
     }
   }
 
@@ -60,7 +60,7 @@ public final class LeaderRequirement {
     checksWithoutLeader = hasLostLeader() ? checksWithoutLeader + 1 : 0;
     if (checksWithoutLeader >= CHECKS_WITHOUT_LEADER_MAX) {
       for (ReplyStream<?> stream : streams) {
-        stream.end(new RequestException(Refusal.NO_LEADER));
+        stream.end(new RequestException(EtcdError.NO_LEADER));
       }
     }
   }

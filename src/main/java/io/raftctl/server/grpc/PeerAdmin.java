@@ -65,7 +65,7 @@ public final class PeerAdmin implements Peers, AutoCloseable {
     if (address == null) {
       return CompletableFuture.completedFuture(new StatusAnswer(null, true));
     }
-    Duration roundTrip = served.traffic().roundTrips.shortest().getOrDefault(node, Duration.ZERO);
+    Duration roundTrip = served.traffic().roundTrips().shortest().getOrDefault(node, Duration.ZERO);
     Duration atMost = statusMax(silent.contains(node), roundTrip);
     StatusRequest request = StatusRequest.getDefaultInstance();
     Metadata headers = CallHeaders.ofNode(served.node());

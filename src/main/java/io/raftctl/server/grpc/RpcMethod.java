@@ -9,8 +9,8 @@ import io.raftctl.server.connection.RequestReports;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Entrance;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.store.request.StoreException;
@@ -110,7 +110,7 @@ public record RpcMethod<Q, A>(
 
   /// The same method, for code that may send a [io.raftctl.server.connection.MessageView] in place
   /// of a reply.
-  @SuppressWarnings("unchecked") // The entrances encode views themselves.
+  @SuppressWarnings("unchecked") // The apis encode views themselves.
   public static <Q> MethodDescriptor<Q, Object> withViews(MethodDescriptor<Q, ?> descriptor) {
     return (MethodDescriptor<Q, Object>) descriptor;
   }
@@ -120,13 +120,13 @@ public record RpcMethod<Q, A>(
   }
 
   /// @throws io.raftctl.service.RequestException if the client may not call this method
-  public Caller admit(AccessControl access, Credentials client, Entrance entrance) {
+  public Caller admit(AccessControl access, Credentials client, ClientApi api) {
     if (role == null) {
-      return access.admitWithoutUser(client, entrance);
+      return access.admitWithoutUser(client, api);
     }
-    return entrance != Entrance.RAFTCTL && !descriptor.getType().clientSendsOneMessage()
-        ? access.admitStream(client, role, entrance)
-        : access.admit(client, role, entrance);
+    return api != ClientApi.RAFTCTL && !descriptor.getType().clientSendsOneMessage()
+        ? access.admitStream(client, role, api)
+        : access.admit(client, role, api);
   }
 
   public RequestReports.Running begin(RequestReports reports, Credentials client) {

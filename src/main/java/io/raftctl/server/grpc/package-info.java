@@ -2,11 +2,11 @@
 /// The messages are in `proto/`.
 ///
 /// ```
-/// GrpcEntrance -> RpcMethod -> CommandMethods, AdminMethods, and the methods in server.etcd
+/// GrpcApi -> RpcMethod -> CommandMethods, AdminMethods, and the methods in server.etcd
 /// PeerAdmin    -> PeerChannels -> the AdminMethods of another node
 /// ```
 ///
-/// Read [RpcMethod] first, then [GrpcEntrance].
+/// Read [RpcMethod] first, then [GrpcApi].
 @NullMarked
 package io.raftctl.server.grpc;
 

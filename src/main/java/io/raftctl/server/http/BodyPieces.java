@@ -7,11 +7,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Bytes of a response that are in the heap. Only one piece at a time is copied for the socket.
-///
-/// @param target writes and flushes a piece
-/// @param onEnd takes whether all bytes were sent
-record BodyPieces(ByteBuf data, Function<ByteBuf, ChannelFuture> target, Consumer<Boolean> onEnd)
-    implements PieceSender.Reply {
+final class BodyPieces implements PieceSender.Reply {
+  private final ByteBuf data;
+  private final Function<ByteBuf, ChannelFuture> target;
+  private final Consumer<Boolean> onEnd;
+
+  /// @param target writes and flushes a piece
+  /// @param onEnd takes whether all bytes were sent
+  BodyPieces(ByteBuf data, Function<ByteBuf, ChannelFuture> target, Consumer<Boolean> onEnd) {
+    this.data = data;
+    this.target = target;
+    this.onEnd = onEnd;
+  }
+
   @Override
   public int nextBytes() {
     return Math.min(data.readableBytes(), PieceSender.PIECE_BYTES);

@@ -16,8 +16,14 @@ import java.util.concurrent.TimeUnit;
 
 /// A port for HTTP/1.1 only. It is bound at once; clients that connect before its start wait.
 @SuppressWarnings("FutureReturnValueIgnored") // If a close fails, the connection is closed already.
-public record HttpPort(Channel channel) implements AutoCloseable {
+public final class HttpPort implements AutoCloseable {
   private static final long CLOSE_MILLIS_MAX = 500;
+
+  private final Channel channel;
+
+  public HttpPort(Channel channel) {
+    this.channel = channel;
+  }
 
   /// Binds the only port of a process, which gets a budget of its own.
   public static HttpPort bind(

@@ -28,7 +28,7 @@ public final class HttpProblems {
   private HttpProblems() {}
 
   public static RouteResponse json(RequestException problem) {
-    return json(problem.code().httpStatus, problem);
+    return json(problem.code().httpStatus(), problem);
   }
 
   public static RouteResponse json(int status, RequestException problem) {
@@ -37,7 +37,7 @@ public final class HttpProblems {
 
   /// The problem as one line of text.
   public static RouteResponse line(RequestException problem) {
-    return line(problem.code().httpStatus, problem.problem().line());
+    return line(problem.code().httpStatus(), problem.problem().line());
   }
 
   public static RouteResponse line(int status, String text) {

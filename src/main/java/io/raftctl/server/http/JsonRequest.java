@@ -24,7 +24,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The body of a request, which is one flat JSON object. Unknown fields are refused.
-public record JsonRequest(JsonObject fields) {
+public final class JsonRequest {
+
+  private final JsonObject fields;
+
+  public JsonRequest(JsonObject fields) {
+    this.fields = fields;
+  }
 
   /// @param known the fields that the route knows; an empty body counts as an object without fields
   public static JsonRequest parse(byte[] body, List<String> known) {

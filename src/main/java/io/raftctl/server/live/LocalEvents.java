@@ -19,12 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// The events of the node in this process.
-///
-/// @param cutOff whether network packets to and from the other nodes are dropped now
-/// @param clockMicros the clock of the feed
-public record LocalEvents(
-    NodeId id, NodeFeed feed, Node node, BooleanSupplier cutOff, LongSupplier clockMicros)
-    implements EventSource {
+public final class LocalEvents implements EventSource {
   /// The longest wait for a turn of the node's loop, which may be busy with a slow disk.
   private static final Duration TURN_TIME_MAX = Duration.ofSeconds(1);
 
@@ -36,6 +31,31 @@ public record LocalEvents(
 
   /// This many entries fit on a wide screen.
   public static final int ENTRIES_MAX = 25;
+
+  private final NodeId id;
+  private final NodeFeed feed;
+  private final Node node;
+  private final BooleanSupplier cutOff;
+  private final LongSupplier clockMicros;
+
+  /// @param cutOff whether network packets to and from the other nodes are dropped now
+  /// @param clockMicros the clock of the feed
+  public LocalEvents(
+      NodeId id, NodeFeed feed, Node node, BooleanSupplier cutOff, LongSupplier clockMicros) {
+    this.id = id;
+    this.feed = feed;
+    this.node = node;
+    this.cutOff = cutOff;
+    this.clockMicros = clockMicros;
+  }
+
+  NodeId id() {
+    return id;
+  }
+
+  BooleanSupplier cutOff() {
+    return cutOff;
+  }
 
   @Override
   public void pass(EventRequest request, EventSink sink) throws IOException, InterruptedException {

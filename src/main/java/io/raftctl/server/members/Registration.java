@@ -2,8 +2,8 @@ package io.raftctl.server.members;
 
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
@@ -164,7 +164,7 @@ public final class Registration {
             // Another node may listen at a member's address, so a refusal does not stop a member.
             // With Auth on, the leader sends the log and the nodes' token once an operator has
             // added this node.
-            if (problem.refusal() == Refusal.USER_EMPTY) {
+            if (problem.refusal() == EtcdError.USER_EMPTY) {
               limitedLog.log(
                   "Auth is on, so this node waits for the log, which it gets after 'member add'");
             } else if (mayBeMember(status) || mayBeMember(served.node().status())) {

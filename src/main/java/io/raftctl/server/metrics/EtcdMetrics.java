@@ -14,13 +14,27 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /// The metrics that the alert rules and the dashboard of etcd use, under their names.
-record EtcdMetrics(
-    ServedNode served,
-    StoreService store,
-    EtcdSettings settings,
-    RequestReports requests,
-    Connections connections) {
+final class EtcdMetrics {
   private static final String METHOD = "grpc_type,grpc_service,grpc_method";
+
+  private final ServedNode served;
+  private final StoreService store;
+  private final EtcdSettings settings;
+  private final RequestReports requests;
+  private final Connections connections;
+
+  EtcdMetrics(
+      ServedNode served,
+      StoreService store,
+      EtcdSettings settings,
+      RequestReports requests,
+      Connections connections) {
+    this.served = served;
+    this.store = store;
+    this.settings = settings;
+    this.requests = requests;
+    this.connections = connections;
+  }
 
   void register(MetricTable table) {
     registerServer(table);
@@ -39,11 +53,11 @@ record EtcdMetrics(
         "1 if the node knows a leader",
         () -> status().leader() == null ? 0 : 1);
     table.gauge("etcd_server_is_leader", "1 if the node leads", () -> status().leads() ? 1 : 0);
-    table.counter("etcd_server_leader_changes_seen", "New leaders", counters.leaderChanges::sum);
+    table.counter("etcd_server_leader_changes_seen", "New leaders", counters.leaderChanges()::sum);
     table.counter(
         "etcd_server_proposals_failed",
         "Commands that were refused for the moment, or got no answer",
-        counters.failedProposals::sum);
+        counters.failedProposals()::sum);
     table.gauge(
         "etcd_server_proposals_pending",
         "Entries that are not applied",
@@ -66,11 +80,12 @@ record EtcdMetrics(
       table.gauge(
           "etcd_mvcc_db_total_size_" + name, "The size of keys and history", store::shownBytes);
     }
-    table.histogram("etcd_disk_wal_fsync_duration_seconds", "Syncs of the log", counters.syncs);
+    table.histogram(
+        "etcd_disk_wal_fsync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Turns of the loop, which write the log and change the store",
-        counters.turns);
+        counters.turns());
   }
 
   private void registerNetwork(MetricTable table) {
@@ -95,11 +110,13 @@ record EtcdMetrics(
         "From",
         all -> eachPeer((peer, id) -> all.call(peer.receivedBytes().doubleValue(), id)));
     table.counter(
-        "etcd_network_client_grpc_sent_bytes", "Bytes of replies", connections.etcdSentBytes::sum);
+        "etcd_network_client_grpc_sent_bytes",
+        "Bytes of replies",
+        connections.etcdSentBytes()::sum);
     table.counter(
         "etcd_network_client_grpc_received_bytes",
         "Bytes of requests",
-        connections.etcdReceivedBytes::sum);
+        connections.etcdReceivedBytes()::sum);
   }
 
   private void eachPeer(BiConsumer<OfPeer, String> action) {

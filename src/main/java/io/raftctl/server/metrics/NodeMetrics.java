@@ -64,11 +64,11 @@ public final class NodeMetrics {
       registerBudget(table);
       registerCertificates(table);
       registerProcess(table);
-      StoreService store = services.store;
+      StoreService store = services.store();
       if (store != null) {
         registerStore(table, store);
         if (settings.isOfEtcdCommand()) {
-          new EtcdMetrics(served, store, settings, services.reports, connections).register(table);
+          new EtcdMetrics(served, store, settings, services.reports(), connections).register(table);
         }
       }
       registered = table;
@@ -92,14 +92,15 @@ public final class NodeMetrics {
         "raftctl_has_leader",
         "1 if the node knows a leader",
         () -> status().leader() == null ? 0 : 1);
-    table.counter("raftctl_leader_changes", "New leaders", counters.leaderChanges::sum);
+    table.counter("raftctl_leader_changes", "New leaders", counters.leaderChanges()::sum);
     table.gauge(
         "raftctl_follower_lag_entries",
         "Entries that a follower lacks; only the leader has it",
         "peer",
         sample ->
-            counters.lags.forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
-    table.histogram("raftctl_log_sync_duration_seconds", "Syncs of the log", counters.syncs);
+            counters.lags().forEach((peer, lag) -> sample.call(lag.doubleValue(), peer.value())));
+    table.histogram(
+        "raftctl_log_sync_duration_seconds", "Fsyncs of the write-ahead log", counters.syncs());
     table.gauge("raftctl_term", "The current term", () -> status().term());
     table.gauge("raftctl_commit_index", "The last committed entry", () -> status().commitIndex());
     table.gauge("raftctl_applied_index", "The last applied entry", () -> status().appliedIndex());
@@ -111,11 +112,11 @@ public final class NodeMetrics {
         () -> status().snapshotIndex());
     table.gauge(
         "raftctl_damaged_entries",
-        "Damaged entries that are not repaired",
+        "Corrupt entries that are not repaired",
         () -> status().damage().entries());
     table.counter(
         "raftctl_repaired_entries",
-        "Damaged entries that were repaired",
+        "Corrupt entries that were repaired",
         () -> status().damage().repaired());
     registerRoom(table);
     table.gauge(
@@ -126,27 +127,29 @@ public final class NodeMetrics {
         "raftctl_blocked",
         "1 if all links of the node are blocked",
         () -> served.faults().blocked() ? 1 : 0);
-    table.counter("raftctl_elections", "Elections started here", counters.elections::sum);
+    table.counter("raftctl_elections", "Elections started here", counters.elections()::sum);
     table.counter(
         "raftctl_proposals",
         "Commands from clients and from the node itself, such as those that end leases",
-        counters.proposals::sum);
-    table.counter("raftctl_reads", "Reads of any consistency", counters.reads::sum);
+        counters.proposals()::sum);
+    table.counter("raftctl_reads", "Reads of any consistency", counters.reads()::sum);
     table.counter(
         "raftctl_inbox_full",
         "Messages and requests refused because the queue was full",
-        counters.inboxFull::sum);
-    table.counter("raftctl_log_syncs", "Syncs of the log", counters.syncs::count);
+        counters.inboxFull()::sum);
+    table.counter("raftctl_log_syncs", "Fsyncs of the write-ahead log", counters.syncs()::count);
     table.counter(
-        "raftctl_log_sync_seconds", "Time spent in syncs of the log", counters.syncs::sumSeconds);
+        "raftctl_log_sync_seconds",
+        "Time spent in fsyncs of the write-ahead log",
+        counters.syncs()::sumSeconds);
     table.gauge(
         "raftctl_log_sync_seconds_max",
-        "The longest sync of the log since the start",
-        () -> counters.syncNanosMax.get() / 1e9);
+        "The longest fsync of the write-ahead log since the start",
+        () -> counters.syncNanosMax().get() / 1e9);
   }
 
   private void registerRequests(MetricTable table) {
-    RequestReports requests = services.reports;
+    RequestReports requests = services.reports();
     table.histogram(
         "raftctl_request_duration_seconds",
         "The time of requests that are not streams",
@@ -206,16 +209,16 @@ public final class NodeMetrics {
 
   private void registerTraffic(MetricTable table) {
     MessageCounts traffic = served.traffic();
-    table.counter("raftctl_messages_sent", "Messages sent", traffic.sent::sum);
-    table.counter("raftctl_messages_received", "Messages received", traffic.received::sum);
+    table.counter("raftctl_messages_sent", "Messages sent", traffic.sent()::sum);
+    table.counter("raftctl_messages_received", "Messages received", traffic.received()::sum);
     table.counter(
         "raftctl_messages_dropped",
         "Messages dropped because a link was blocked (fault), or because the peer was"
             + " unreachable or too slow (queue)",
         "reason",
         sample -> {
-          sample.call(traffic.droppedByFault.doubleValue(), "fault");
-          sample.call(traffic.droppedByQueue.doubleValue(), "queue");
+          sample.call(traffic.droppedByFault().doubleValue(), "fault");
+          sample.call(traffic.droppedByQueue().doubleValue(), "queue");
         });
     table.gauge(
         "raftctl_peer_round_trip_seconds",
@@ -223,21 +226,25 @@ public final class NodeMetrics {
         "peer",
         sample ->
             traffic
-                .roundTrips
+                .roundTrips()
                 .shortest()
                 .forEach((peer, time) -> sample.call(time.toNanos() / 1e9, peer.value())));
     table.counter(
-        "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused::sum);
+        "raftctl_peers_refused", "Streams of peers that were refused", traffic.refused()::sum);
   }
 
   private void registerBudget(MetricTable table) {
     Budget budget = connections.budget();
-    shareGauge(table, "raftctl_budget_limit_bytes", "The size of a share", budget::limit);
-    shareGauge(table, "raftctl_budget_used_bytes", "The part of a share in use", budget::used);
-    shareGauge(table, "raftctl_budget_waiting", "Clients that wait for a share", budget::waiting);
+    shareGauge(table, "raftctl_budget_limit_bytes", "The size of a memory pool", budget::limit);
+    shareGauge(table, "raftctl_budget_used_bytes", "The used part of a memory pool", budget::used);
+    shareGauge(
+        table,
+        "raftctl_budget_waiting",
+        "Clients that wait for a memory pool (backpressure)",
+        budget::waiting);
     table.counter(
         "raftctl_budget_refusals",
-        "How often a share had no room",
+        "How often a memory pool was full",
         "share",
         sample -> eachShare(budget::refusals, sample::call));
   }
@@ -256,7 +263,7 @@ public final class NodeMetrics {
   private void registerCertificates(MetricTable table) {
     table.gauge(
         "raftctl_certificate_expiry_time_seconds",
-        "When a certificate of the node or its authority expires, in seconds since 1970",
+        "When the node's certificate or its CA expires, in seconds since 1970",
         "file",
         sample ->
             certificates
@@ -276,8 +283,7 @@ public final class NodeMetrics {
         () -> runtime.getStartTime() / 1e3);
     if (ManagementFactory.getOperatingSystemMXBean()
         instanceof com.sun.management.UnixOperatingSystemMXBean system) {
-      table.counter(
-          "process_cpu_seconds", "Processor time used", () -> system.getProcessCpuTime() / 1e9);
+      table.counter("process_cpu_seconds", "CPU time used", () -> system.getProcessCpuTime() / 1e9);
       table.gauge("process_open_fds", "Open files", system::getOpenFileDescriptorCount);
     }
     // `etcdctl check datascale` needs it.

@@ -33,12 +33,24 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The routes for operators on the client port (docs/use/http.md).
-public record AdminRoutes(
-    ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
+public final class AdminRoutes {
   /// The memory for a megabyte of entries, and for their text.
   private static final int LOG_BYTES = 4 << 20;
 
   private static final Duration TOKEN_LIFETIME_MAX = Duration.ofDays(3650);
+
+  private final ServedNode served;
+  private final AdminService admin;
+  private final MemberService members;
+  private final TokenService tokens;
+
+  public AdminRoutes(
+      ServedNode served, AdminService admin, MemberService members, TokenService tokens) {
+    this.served = served;
+    this.admin = admin;
+    this.members = members;
+    this.tokens = tokens;
+  }
 
   public CompletableFuture<RouteResponse> transfer(RouteRequest request, Caller caller) {
     JsonRequest json = request.json("target", "timeoutMillis");

@@ -34,7 +34,15 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /// The routes for commands of the state machine (docs/use/http.md).
-public record CommandRoutes(ServedNode served, CommandService commands) {
+public final class CommandRoutes {
+  private final ServedNode served;
+  private final CommandService commands;
+
+  public CommandRoutes(ServedNode served, CommandService commands) {
+    this.served = served;
+    this.commands = commands;
+  }
+
   public CompletableFuture<RouteResponse> submit(RouteRequest request, Caller caller) {
     JsonRequest json =
         request.json(

@@ -29,11 +29,20 @@ import java.util.concurrent.TimeUnit;
 /// The id of an event is its revision. Of several changes in one revision only the last one has an
 /// id, so a reader that lost the connection gets the whole revision again. An id without an event
 /// begins the stream, and reports the progress while the keys are quiet.
-///
-/// @param from the first revision to report
-record KeyEvents(StoreService store, KeyRange keys, long from) implements RouteResponse.Stream {
+final class KeyEvents implements RouteResponse.Stream {
   /// An id is sent after this much time without events, so that a lost reader is noticed.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(15);
+
+  private final StoreService store;
+  private final KeyRange keys;
+  private final long from;
+
+  /// @param from the first revision to report
+  KeyEvents(StoreService store, KeyRange keys, long from) {
+    this.store = store;
+    this.keys = keys;
+    this.from = from;
+  }
 
   /// @param request may name the first revision, or the last one that the reader has
   static RouteResponse response(

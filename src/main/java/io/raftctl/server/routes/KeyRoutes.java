@@ -26,7 +26,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `/kv/KEY` is a key. Its value is the body, and the revision of its last change is the ETag, so a
 /// PUT with `If-Match` is a compare-and-set.
-public record KeyRoutes(StoreService store) {
+public final class KeyRoutes {
+  private final StoreService store;
+
+  public KeyRoutes(StoreService store) {
+    this.store = store;
+  }
+
   public RouteResponse get(RouteRequest request, Caller caller) throws InterruptedException {
     Bytes key = key(request);
     boolean isPrefix = Boolean.TRUE.equals(request.flag("prefix"));

@@ -12,7 +12,15 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /// The page that shows the cluster at work, and the events for it.
-public record LivePage(Supplier<String> html, LiveEvents events) {
+public final class LivePage {
+  private final Supplier<String> html;
+  private final LiveEvents events;
+
+  public LivePage(Supplier<String> html, LiveEvents events) {
+    this.html = html;
+    this.events = events;
+  }
+
   /// Answers `GET /`.
   public RouteResponse page() {
 

@@ -11,8 +11,8 @@ import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Entrance;
 import io.raftctl.service.RequestException;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +24,18 @@ import java.util.function.UnaryOperator;
 /// A browser cannot send a token in a header when it opens a page. So the page asks for the token,
 /// and the browser then sends it as a cookie. No script can read the cookie, and requests from
 /// other sites do not contain it.
-///
-/// @param formHtml as [Pages#login]
-public record Login(
-    AccessControl access, Supplier<RouteResponse> page, UnaryOperator<String> formHtml) {
+public final class Login {
+  private final AccessControl access;
+  private final Supplier<RouteResponse> page;
+  private final UnaryOperator<String> formHtml;
+
+  /// @param formHtml as [Pages#login]
+  public Login(AccessControl access, Supplier<RouteResponse> page, UnaryOperator<String> formHtml) {
+    this.access = access;
+    this.page = page;
+    this.formHtml = formHtml;
+  }
+
   /// The live page, or the form for a token.
   public RouteResponse show(RouteRequest request, Caller anybody) {
     try {
@@ -61,11 +69,11 @@ public record Login(
   }
 
   private void admit(Credentials client) {
-    var _ = access.admitToAllKeys(client, ClientRole.READ, Entrance.RAFTCTL);
+    var _ = access.admitToAllKeys(client, ClientRole.READ, ClientApi.RAFTCTL);
   }
 
   private RouteResponse form(RequestException refusal, String text) {
     byte[] html = formHtml.apply(text).getBytes(UTF_8);
-    return new RouteResponse(refusal.code().httpStatus, RouteResponse.HTML, html);
+    return new RouteResponse(refusal.code().httpStatus(), RouteResponse.HTML, html);
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The routes `/disk` and `/clock` of the operators' port (docs/use/http.md). They inject faults
 /// into this node's disk and clock, and answer with the faults that are then in force.
-public record MachineRoutes(FaultControl faults) {
+public final class MachineRoutes {
   private static final List<String> DISK = List.of("failSyncAt", "slowSyncMillis", "full", "heal");
   private static final List<String> CLOCK = List.of("jumpMillis", "rate", "heal");
   private static final long SYNCS_MAX = 1_000_000_000;
@@ -22,6 +22,12 @@ public record MachineRoutes(FaultControl faults) {
   private static final Duration JUMP_MAX = Duration.ofDays(1);
   private static final double RATE_MIN = 0.1;
   private static final double RATE_MAX = 10;
+
+  private final FaultControl faults;
+
+  public MachineRoutes(FaultControl faults) {
+    this.faults = faults;
+  }
 
   /// All parameters are read before the first change, so that a wrong parameter changes nothing.
   public RouteResponse disk(RouteRequest request) {

@@ -33,7 +33,7 @@ public record Route(
     /// The route is for shell scripts. Its problems are a line of text.
     TEXT,
 
-    /// The route takes its requests to the store through [Entrance#HTTP].
+    /// The route takes its requests to the store through [ClientApi#HTTP].
     STORE,
 
     /// The route needs no user even with Auth on, or its handler checks the user.

@@ -8,7 +8,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.server.http.Routes;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.RequestException;
 import java.util.ArrayList;
@@ -72,18 +72,17 @@ public final class Router implements Routes {
   }
 
   private Caller admit(Route route, RouteRequest request) {
-    Entrance entrance =
-        route.traits().contains(Route.Trait.STORE) ? Entrance.HTTP : Entrance.RAFTCTL;
+    ClientApi api = route.traits().contains(Route.Trait.STORE) ? ClientApi.HTTP : ClientApi.RAFTCTL;
     ClientRole role = route.role();
     if (role == null) {
-      return new Caller(entrance, Permissions.NONE);
+      return new Caller(api, Permissions.NONE);
     }
     if (route.traits().contains(Route.Trait.WITHOUT_USER)) {
-      return access.admitWithoutUser(request.client(), entrance);
+      return access.admitWithoutUser(request.client(), api);
     }
     return route.traits().contains(Route.Trait.SHOWS_ALL_KEYS)
-        ? access.admitToAllKeys(request.client(), role, entrance)
-        : access.admit(request.client(), role, entrance);
+        ? access.admitToAllKeys(request.client(), role, api)
+        : access.admit(request.client(), role, api);
   }
 
   @Override

@@ -11,7 +11,13 @@ import io.raftctl.service.admin.ServedNode;
 import java.util.List;
 
 /// The routes for tools and probes on the operators' port. Most answer with one line of text.
-public record ToolRoutes(ServedNode served) {
+public final class ToolRoutes {
+  private final ServedNode served;
+
+  public ToolRoutes(ServedNode served) {
+    this.served = served;
+  }
+
   /// `/block` and `/unblock`. The names that `/v1/block` takes are refused, because the client may
   /// mean another node. Other parameters are ignored, as in release 0.1.0.
   public RouteResponse changeLinks(RouteRequest request, boolean cuts) {

@@ -35,10 +35,28 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows the cluster and its log, moves the leadership, and cuts links. A blocked node still
 /// answers, because only its links to peers are cut. Any thread may call.
-public record AdminService(ServedNode served, Peers peers, Background background) {
+public final class AdminService {
   private static final Duration APPLIED_PAUSE = Duration.ofMillis(20);
 
   private static final long LOG_POLL_MILLIS = 20;
+
+  private final ServedNode served;
+  private final Peers peers;
+  private final Background background;
+
+  public AdminService(ServedNode served, Peers peers, Background background) {
+    this.served = served;
+    this.peers = peers;
+    this.background = background;
+  }
+
+  public ServedNode served() {
+    return served;
+  }
+
+  Background background() {
+    return background;
+  }
 
   /// Asks all nodes for their status at the same time.
   ///

@@ -27,16 +27,31 @@ import java.util.function.BiConsumer;
 
 /// Lists and changes the members. Any thread may call. Only [#requireNoMove] waits, and the methods
 /// that call it for an operator.
-///
-/// @param addresses the known addresses
-/// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
-public record MemberService(
-    String cluster,
-    Node local,
-    Map<NodeId, Address> addresses,
-    Peers peers,
-    BiConsumer<NodeId, Address> introduced,
-    Background background) {
+public final class MemberService {
+  private final String cluster;
+  private final Node local;
+  private final Map<NodeId, Address> addresses;
+  private final Peers peers;
+  private final BiConsumer<NodeId, Address> introduced;
+  private final Background background;
+
+  /// @param addresses the known addresses
+  /// @param introduced receives the addresses of nodes that ask to be entered in the cluster's log
+  public MemberService(
+      String cluster,
+      Node local,
+      Map<NodeId, Address> addresses,
+      Peers peers,
+      BiConsumer<NodeId, Address> introduced,
+      Background background) {
+    this.cluster = cluster;
+    this.local = local;
+    this.addresses = addresses;
+    this.peers = peers;
+    this.introduced = introduced;
+    this.background = background;
+  }
+
   /// The members by the last configuration in this node's log.
   public Members list() {
     Configuration members = local.status().members();

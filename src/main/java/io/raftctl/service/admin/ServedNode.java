@@ -24,26 +24,91 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The node with its name and addresses, for all protocols.
-///
-/// @param members the addresses of all nodes of the cluster, this one included
-/// @param traffic has the round-trip times to the peers
-/// @param program the program that is the state machine, or null for the built-in one
-/// @param store the built-in state machine, if it is the one of this node
-/// @param attributes the name and URLs of this node, as clients of etcd see them
-/// @param credentials with which this node sends requests to others
-/// @param commandBytesMax the size of the largest command that this node accepts
-public record ServedNode(
-    String cluster,
-    NodeId id,
-    SortedMap<NodeId, Address> members,
-    Node node,
-    FaultControl faults,
-    MessageCounts traffic,
-    @Nullable ExecMachine program,
-    @Nullable KeyValueStore store,
-    Supplier<MemberAttributes> attributes,
-    ClientCredentials credentials,
-    int commandBytesMax) {
+public final class ServedNode {
+  private final String cluster;
+  private final NodeId id;
+  private final SortedMap<NodeId, Address> members;
+  private final Node node;
+  private final FaultControl faults;
+  private final MessageCounts traffic;
+  private final @Nullable ExecMachine program;
+  private final @Nullable KeyValueStore store;
+  private final Supplier<MemberAttributes> attributes;
+  private final ClientCredentials credentials;
+  private final int commandBytesMax;
+
+  /// @param members the addresses of all nodes of the cluster, this one included
+  /// @param traffic has the round-trip times to the peers
+  /// @param program the program that is the state machine, or null for the built-in one
+  /// @param store the built-in state machine, if it is the one of this node
+  /// @param attributes the name and URLs of this node, as clients of etcd see them
+  /// @param credentials with which this node sends requests to others
+  /// @param commandBytesMax the size of the largest command that this node accepts
+  public ServedNode(
+      String cluster,
+      NodeId id,
+      SortedMap<NodeId, Address> members,
+      Node node,
+      FaultControl faults,
+      MessageCounts traffic,
+      @Nullable ExecMachine program,
+      @Nullable KeyValueStore store,
+      Supplier<MemberAttributes> attributes,
+      ClientCredentials credentials,
+      int commandBytesMax) {
+    this.cluster = cluster;
+    this.id = id;
+    this.members = members;
+    this.node = node;
+    this.faults = faults;
+    this.traffic = traffic;
+    this.program = program;
+    this.store = store;
+    this.attributes = attributes;
+    this.credentials = credentials;
+    this.commandBytesMax = commandBytesMax;
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
+  public NodeId id() {
+    return id;
+  }
+
+  public SortedMap<NodeId, Address> members() {
+    return members;
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  public FaultControl faults() {
+    return faults;
+  }
+
+  public MessageCounts traffic() {
+    return traffic;
+  }
+
+  public @Nullable ExecMachine program() {
+    return program;
+  }
+
+  public @Nullable KeyValueStore store() {
+    return store;
+  }
+
+  public Supplier<MemberAttributes> attributes() {
+    return attributes;
+  }
+
+  public ClientCredentials credentials() {
+    return credentials;
+  }
+
   /// A node without connections, such as a simulated one.
   public static ServedNode withoutPort(
       String cluster, SortedMap<NodeId, Address> members, Node node) {
@@ -77,7 +142,7 @@ public record ServedNode(
     BlockedLinks cut = faults.blockedLinks();
     TreeMap<String, Long> roundTripMicros = new TreeMap<>();
     traffic
-        .roundTrips
+        .roundTrips()
         .shortest()
         .forEach((peer, time) -> roundTripMicros.put(peer.value(), time.toNanos() / 1_000));
     return status.report(
@@ -96,7 +161,7 @@ public record ServedNode(
             texts(status.membersWithOldFormats()),
             (long) FormatVersion.NEWEST,
             cut.undropped(),
-            traffic.droppedByFault.sum(),
+            traffic.droppedByFault().sum(),
             roundTripMicros,
             own.name(),
             own.clientUrls(),

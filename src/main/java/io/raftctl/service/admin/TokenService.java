@@ -22,11 +22,25 @@ import java.util.function.LongSupplier;
 
 /// Lists, creates and revokes access tokens, on the leader. A change ends when all nodes that can
 /// be reached use it, or when the time of the request is over.
-public record TokenService(ServedNode served, CommandService commands, AdminService admin) {
+public final class TokenService {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
   /// An expired token stays listed for this time, so that its client learns the reason.
   private static final Duration EXPIRED_KEPT = Duration.ofHours(1);
+
+  private final ServedNode served;
+  private final CommandService commands;
+  private final AdminService admin;
+
+  public TokenService(ServedNode served, CommandService commands, AdminService admin) {
+    this.served = served;
+    this.commands = commands;
+    this.admin = admin;
+  }
+
+  public ServedNode served() {
+    return served;
+  }
 
   /// Lets this node remove expired tokens whenever it leads.
   public void start(Background background, LongSupplier clockMillis) {

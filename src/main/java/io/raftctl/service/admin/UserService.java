@@ -1,7 +1,7 @@
 package io.raftctl.service.admin;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.node.NodeStatus;
@@ -10,8 +10,8 @@ import io.raftctl.security.ClientRole;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.CommandService;
-import io.raftctl.service.Entrance;
 import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.Logins;
 import io.raftctl.service.RequestException;
@@ -115,7 +115,7 @@ public final class UserService {
       users = Blocking.await(withLoginKey(caller));
     }
     if (!users.isEnabled()) {
-      throw new RequestException(Refusal.AUTH_OFF);
+      throw new RequestException(EtcdError.AUTH_OFF);
     }
     UserTable.User user = users.users().get(name);
     String hash = user == null ? UserTable.User.NO_PASSWORD : user.hash();
@@ -123,7 +123,7 @@ public final class UserService {
     try {
       if (!Blocking.await(check)) {
         throw new RequestException(
-            Refusal.WRONG_PASSWORD
+            EtcdError.WRONG_PASSWORD
                 .problem()
                 .explainedAs(
                     ErrorCode.DENIED,
@@ -196,7 +196,7 @@ public final class UserService {
       LeaderForwarder.Remote<A> remote) {
     requireRoot(caller);
     UserChange change = RequestException.parse(decode);
-    if (caller.entrance() != Entrance.PASSED_ON) {
+    if (caller.api() != ClientApi.FORWARDED) {
       log.accept(
           caller.permissions().holder()
               + " requests "
@@ -225,7 +225,7 @@ public final class UserService {
           // A leader of release 0.2.0 does not know the request.
           if (node.status().members().formats() < FormatVersion.RELEASE_0_3) {
             throw new RequestException(
-                Refusal.NOT_CAPABLE.problem(
+                EtcdError.NOT_CAPABLE.problem(
                     "users need release 0.3.0 on all nodes; upgrade them, or try again in"
                         + " a moment"));
           }

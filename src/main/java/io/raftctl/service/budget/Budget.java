@@ -39,7 +39,7 @@ public final class Budget {
     return new Account();
   }
 
-  /// The size of a share, in bytes.
+  /// The size of a memory pool, in bytes.
   public long limit(Share share) {
     return pools[share.ordinal()].limit;
   }
@@ -101,7 +101,7 @@ public final class Budget {
       return hold;
     }
 
-    /// The size of a share, for all accounts together.
+    /// The size of a memory pool, for all accounts together.
     public long limit(Share share) {
       return pool(share).limit;
     }

@@ -5,8 +5,8 @@ import io.raftctl.service.budget.Budget.Hold;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// The access of one request to its client's account, for the code that answers it. The entrance
-/// closes it once the reply is sent, or the client is gone. Any thread may use it.
+/// The access of one request to its client's account, for the code that answers it. The API closes
+/// it once the reply is sent, or the client is gone. Any thread may use it.
 public final class RequestMemory implements AutoCloseable {
   /// For the requests of the node itself. It never waits or refuses.
   public static final RequestMemory UNLIMITED =

@@ -7,7 +7,15 @@ import java.util.stream.Collectors;
 
 /// Drops packets by a chain of iptables, at the beginning of INPUT and OUTPUT. `iptables-restore`
 /// makes all changes for IPv4 in one transaction, then `ip6tables-restore` those for IPv6.
-record IptablesFirewall(FilterCommand tool, String folder) implements Firewall {
+final class IptablesFirewall implements Firewall {
+  private final FilterCommand tool;
+  private final String folder;
+
+  IptablesFirewall(FilterCommand tool, String folder) {
+    this.tool = tool;
+    this.folder = folder;
+  }
+
   @Override
   public void block(String name, List<InetAddress> peers, int adminPort) {
     List<InetAddress> v4 = peers.stream().filter(Inet4Address.class::isInstance).toList();

@@ -7,7 +7,15 @@ import java.util.stream.Collectors;
 
 /// Drops packets by a table of nftables. `nft -f` makes all changes of its input in one
 /// transaction.
-record NftFirewall(FilterCommand tool, String program) implements Firewall {
+final class NftFirewall implements Firewall {
+  private final FilterCommand tool;
+  private final String program;
+
+  NftFirewall(FilterCommand tool, String program) {
+    this.tool = tool;
+    this.program = program;
+  }
+
   @Override
   public void block(String name, List<InetAddress> peers, int adminPort) {
     // The priority is before that of ordinary filters, so their rules do not see dropped packets.

@@ -1,14 +1,24 @@
 package io.raftctl.service.store;
 
 import io.raftctl.service.Background;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
 
 /// Compacts the history while this node leads, as a [CompactionSchedule] says.
-///
-/// @param schedule guarded by this object
-record AutoCompaction(NodeStore store, CompactionSchedule schedule, Background background) {
+final class AutoCompaction {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final NodeStore store;
+  private final CompactionSchedule schedule;
+  private final Background background;
+
+  /// @param schedule guarded by this object
+  AutoCompaction(NodeStore store, CompactionSchedule schedule, Background background) {
+    this.store = store;
+    this.schedule = schedule;
+    this.background = background;
+  }
 
   /// Begins to compact as `retention` says. [Retention.Unlimited] needs no compaction.
   static void start(NodeStore store, Retention retention, Background background) {

@@ -28,7 +28,7 @@ public final class ElectionObserver {
 
   /// @throws RequestException if this node is a learner
   public ElectionObserver(StoreService store, NodeStatus node, Caller caller, Client client) {
-    caller.entrance().requireVoter(node);
+    caller.api().requireVoter(node);
     this.store = store;
     this.caller = caller;
     this.client = client;

@@ -1,6 +1,6 @@
 package io.raftctl.service.store;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Answer;
 import io.raftctl.node.Node;
 import io.raftctl.service.Admission;
@@ -11,6 +11,7 @@ import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.lease.LeaseTimes;
+import io.raftctl.service.store.local.ReplicatedStore;
 import io.raftctl.service.store.watch.WatchService;
 import io.raftctl.service.store.watch.WatchStarts;
 import io.raftctl.statemachine.Reply;
@@ -204,7 +205,7 @@ public final class StoreService {
   }
 
   private <R extends Result> R select(KeySpace keys, Request request, Class<R> type) {
-    node.counters().reads.increment();
+    node.counters().reads().increment();
     try {
       return type.cast(keys.apply(request).result());
     } catch (StoreException refusal) {
@@ -217,7 +218,7 @@ public final class StoreService {
     return leader.read(
         caller,
         (timeout, revision, failed) -> {
-          node.counters().reads.increment();
+          node.counters().reads().increment();
           store.readAsOfNow(timeout, keys -> revision.complete(keys.revision()), failed);
         },
         to -> {
@@ -274,7 +275,7 @@ public final class StoreService {
     } catch (StoreException refusal) {
       result.completeExceptionally(new RequestException(refusal.refusal()));
     } catch (ClassCastException | IllegalArgumentException otherRequest) {
-      result.completeExceptionally(new RequestException(Refusal.WRITE_ID_USED));
+      result.completeExceptionally(new RequestException(EtcdError.WRITE_ID_USED));
     }
   }
 

@@ -3,6 +3,7 @@ package io.raftctl.service.store;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.service.Background;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import java.time.Duration;

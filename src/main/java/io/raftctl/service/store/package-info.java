@@ -3,7 +3,7 @@
 /// ```
 /// StoreService -> CommandService                 writes, on the leader
 ///              -> LeaderLink                     writes and leases, from other nodes
-///              -> ReplicatedStore                reads, on any node
+///              -> local.ReplicatedStore          reads, on any node
 /// ```
 ///
 /// Read [StoreService] first. The packages `watch` and `lease` have the watches and the times of

@@ -1,30 +1,30 @@
 package io.raftctl.statemachine.access;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 
 /// The reason why a [UserChange] was not made. Sessions store its name as the reply.
 public enum UserRefusal {
-  USER_EMPTY(Refusal.USER_EMPTY),
-  USER_EXISTS(Refusal.USER_EXISTS),
-  USER_NOT_FOUND(Refusal.USER_NOT_FOUND),
-  ROLE_EMPTY(Refusal.ROLE_EMPTY),
-  ROLE_EXISTS(Refusal.ROLE_EXISTS),
-  ROLE_NOT_FOUND(Refusal.ROLE_NOT_FOUND),
-  ROLE_NOT_GRANTED(Refusal.ROLE_NOT_GRANTED),
-  PERMISSION_NOT_GRANTED(Refusal.PERMISSION_NOT_GRANTED),
-  ROOT_MISSING(Refusal.ROOT_MISSING),
-  ROOT_WITHOUT_ROLE(Refusal.ROOT_WITHOUT_ROLE),
+  USER_EMPTY(EtcdError.USER_EMPTY),
+  USER_EXISTS(EtcdError.USER_EXISTS),
+  USER_NOT_FOUND(EtcdError.USER_NOT_FOUND),
+  ROLE_EMPTY(EtcdError.ROLE_EMPTY),
+  ROLE_EXISTS(EtcdError.ROLE_EXISTS),
+  ROLE_NOT_FOUND(EtcdError.ROLE_NOT_FOUND),
+  ROLE_NOT_GRANTED(EtcdError.ROLE_NOT_GRANTED),
+  PERMISSION_NOT_GRANTED(EtcdError.PERMISSION_NOT_GRANTED),
+  ROOT_MISSING(EtcdError.ROOT_MISSING),
+  ROOT_WITHOUT_ROLE(EtcdError.ROOT_WITHOUT_ROLE),
   /// The change would lock out root, or the range of a permission has no keys.
-  INVALID(Refusal.INVALID_USER_CHANGE),
-  TOO_MANY(Refusal.TOO_MANY_USERS);
+  INVALID(EtcdError.INVALID_USER_CHANGE),
+  TOO_MANY(EtcdError.TOO_MANY_USERS);
 
-  private final Refusal refusal;
+  private final EtcdError refusal;
 
-  UserRefusal(Refusal refusal) {
+  UserRefusal(EtcdError refusal) {
     this.refusal = refusal;
   }
 
-  public Refusal refusal() {
+  public EtcdError refusal() {
     return refusal;
   }
 

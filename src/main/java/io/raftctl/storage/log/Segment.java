@@ -16,12 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A file gets its name only after all of it is written and synced. So a file of that name never
 /// has a torn header, a missing block or bytes of another file.
-///
-/// @param number its number, from 1 without a gap
-/// @param file open until [#close()]
-/// @param bytes its size
-/// @param header its [ControlBlock]
-record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
+final class Segment {
   /// The first byte after the header.
   static final int FIRST = ControlBlock.BYTES;
 
@@ -34,6 +29,34 @@ record Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
 
   /// The fewest bytes between two syncs while a segment is filled.
   private static final int PIECE_BYTES_MIN = 1 << 20;
+
+  private final long number;
+  private final Disk.File file;
+  private final int bytes;
+  private final ByteBuffer header;
+
+  /// @param number its number, from 1 without a gap
+  /// @param file open until [#close()]
+  /// @param bytes its size
+  /// @param header its [ControlBlock]
+  Segment(long number, Disk.File file, int bytes, ByteBuffer header) {
+    this.number = number;
+    this.file = file;
+    this.bytes = bytes;
+    this.header = header;
+  }
+
+  long number() {
+    return number;
+  }
+
+  Disk.File file() {
+    return file;
+  }
+
+  int bytes() {
+    return bytes;
+  }
 
   String name() {
     return SegmentName.of(number);

@@ -10,19 +10,32 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Prepares a log for new records, after a [Recovery] has read it.
-///
-/// @param lackingCopies the segments with copies of headers that are missing or not intact
-record StartRepair(
-    SegmentChain chain,
-    RecordReader reader,
-    Recovery found,
-    List<Patch> patches,
-    Set<Long> lackingCopies) {
+final class StartRepair {
   private static final int CHUNK_BYTES = 64 << 10;
 
   /// Bytes that have to be written to restore damaged ones.
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Patch(Segment segment, int at, byte[] bytes) {}
+
+  private final SegmentChain chain;
+  private final RecordReader reader;
+  private final Recovery found;
+  private final List<Patch> patches;
+  private final Set<Long> lackingCopies;
+
+  /// @param lackingCopies the segments with copies of headers that are missing or not intact
+  StartRepair(
+      SegmentChain chain,
+      RecordReader reader,
+      Recovery found,
+      List<Patch> patches,
+      Set<Long> lackingCopies) {
+    this.chain = chain;
+    this.reader = reader;
+    this.found = found;
+    this.patches = patches;
+    this.lackingCopies = lackingCopies;
+  }
 
   /// Syncs all records that were found, overwrites everything after them with zeros, and restores
   /// missing copies of headers.

@@ -17,11 +17,31 @@ import java.io.OutputStream;
 /// The new cluster needs another id than the old one, so that nodes of the two refuse each other:
 /// both continue from the same index, with different entries. The members of the old cluster are
 /// not kept. Every node of the new cluster is created from the same snapshot.
-///
-/// @param disk the new directory
-/// @param incarnation the incarnation of the new directory
-public record Restore(
-    Disk disk, String cluster, NodeId node, long incarnation, RestoreOptions changes) {
+public final class Restore {
+  private final Disk disk;
+  private final String cluster;
+  private final NodeId node;
+  private final long incarnation;
+  private final RestoreOptions changes;
+
+  /// @param disk the new directory
+  /// @param incarnation the incarnation of the new directory
+  public Restore(Disk disk, String cluster, NodeId node, long incarnation, RestoreOptions changes) {
+    this.disk = disk;
+    this.cluster = cluster;
+    this.node = node;
+    this.incarnation = incarnation;
+    this.changes = changes;
+  }
+
+  public Disk disk() {
+    return disk;
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
   /// Fills an empty directory. After a failure or a crash the call can be repeated, and no node
   /// starts with the directory until then.
   ///

@@ -1,6 +1,6 @@
 package io.raftctl.store.request;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.statemachine.Reply;
 
 /// A request was refused. It has changed nothing.
@@ -9,31 +9,31 @@ public final class StoreException extends Exception {
   /// codes come last.
   public enum Code implements Reply.Typed {
     /// The key is empty.
-    EMPTY_KEY(Refusal.EMPTY_KEY),
+    EMPTY_KEY(EtcdError.EMPTY_KEY),
     /// A put with `ignoreValue` has a value.
-    VALUE_PROVIDED(Refusal.VALUE_PROVIDED),
+    VALUE_PROVIDED(EtcdError.VALUE_PROVIDED),
     /// A put with `ignoreLease` has a lease.
-    LEASE_PROVIDED(Refusal.LEASE_PROVIDED),
+    LEASE_PROVIDED(EtcdError.LEASE_PROVIDED),
     /// A transaction has more comparisons or operations than allowed.
-    TOO_MANY_OPERATIONS(Refusal.TOO_MANY_OPERATIONS),
+    TOO_MANY_OPERATIONS(EtcdError.TOO_MANY_OPERATIONS),
     /// A transaction puts a key twice, or puts and deletes it.
-    DUPLICATE_KEY(Refusal.DUPLICATE_KEY),
+    DUPLICATE_KEY(EtcdError.DUPLICATE_KEY),
     /// A put with `ignoreValue` or `ignoreLease` names a key that does not exist.
-    KEY_NOT_FOUND(Refusal.KEY_NOT_FOUND),
+    KEY_NOT_FOUND(EtcdError.KEY_NOT_FOUND),
     /// The revision was compacted.
-    COMPACTED(Refusal.COMPACTED),
+    COMPACTED(EtcdError.COMPACTED),
     /// The revision does not exist yet.
-    FUTURE_REVISION(Refusal.FUTURE_REVISION),
-    LEASE_NOT_FOUND(Refusal.LEASE_NOT_FOUND),
-    LEASE_EXISTS(Refusal.LEASE_EXISTS),
+    FUTURE_REVISION(EtcdError.FUTURE_REVISION),
+    LEASE_NOT_FOUND(EtcdError.LEASE_NOT_FOUND),
+    LEASE_EXISTS(EtcdError.LEASE_EXISTS),
     /// The time to live is above [Lease#TTL_SECONDS_MAX].
-    LEASE_TTL_TOO_LARGE(Refusal.LEASE_TTL_TOO_LARGE),
+    LEASE_TTL_TOO_LARGE(EtcdError.LEASE_TTL_TOO_LARGE),
     /// A request in the log would return too much.
-    RESULT_TOO_LARGE(Refusal.REQUEST_TOO_LARGE);
+    RESULT_TOO_LARGE(EtcdError.REQUEST_TOO_LARGE);
 
-    private final Refusal refusal;
+    private final EtcdError refusal;
 
-    Code(Refusal refusal) {
+    Code(EtcdError refusal) {
       this.refusal = refusal;
     }
 
@@ -59,7 +59,7 @@ public final class StoreException extends Exception {
     return Reply.typed(false, code);
   }
 
-  public Refusal refusal() {
+  public EtcdError refusal() {
     return code.refusal;
   }
 

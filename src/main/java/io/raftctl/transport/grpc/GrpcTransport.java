@@ -59,7 +59,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   final LinkFaults faults;
   final MessageCounts traffic;
   final Consumer<String> log;
-  public final ClusterMismatch mismatch = new ClusterMismatch();
+  private final ClusterMismatch mismatch = new ClusterMismatch();
 
   private final Consumer<List<Message>> sending;
   private final RateLimitedLog limitedLog;
@@ -118,6 +118,10 @@ public final class GrpcTransport implements Transport, AutoCloseable {
     this.expelled = expelled;
 
     io.schedule(CHECK_INTERVAL, this::check);
+  }
+
+  public ClusterMismatch mismatch() {
+    return mismatch;
   }
 
   /// Sets the incarnation that this node sends. Called before the first message is sent.
@@ -219,7 +223,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
                   lanes.both().forEach(PeerLane::close);
                 }
               });
-          traffic.roundTrips.retain(next.keySet()); // Closed lanes measure no more.
+          traffic.roundTrips().retain(next.keySet()); // Closed lanes measure no more.
           next.values().forEach(lanes -> lanes.urgent.connect());
         });
   }
@@ -255,7 +259,7 @@ public final class GrpcTransport implements Transport, AutoCloseable {
 
   @Override
   public SortedMap<NodeId, Duration> roundTrips() {
-    return traffic.roundTrips.shortest();
+    return traffic.roundTrips().shortest();
   }
 
   private void check() {

@@ -7,13 +7,20 @@ import java.util.function.BiConsumer;
 ///
 /// Every message is delivered after the same additional time, so messages keep their order. A timer
 /// runs the delivery on the thread that received the message, so no thread is blocked.
-///
-/// @param time the additional time of each message; zero for none
-/// @param timer runs a task after a time, on the thread that receives messages. Tasks with equal
-///   times run in the order in which they came
-public record MessageDelay(Duration time, BiConsumer<Duration, Runnable> timer) {
+public final class MessageDelay {
   /// No additional time.
   public static final MessageDelay NONE = new MessageDelay(Duration.ZERO, (_, task) -> task.run());
+
+  private final Duration time;
+  private final BiConsumer<Duration, Runnable> timer;
+
+  /// @param time the additional time of each message; zero for none
+  /// @param timer runs a task after a time, on the thread that receives messages. Tasks with equal
+  ///   times run in the order in which they came
+  public MessageDelay(Duration time, BiConsumer<Duration, Runnable> timer) {
+    this.time = time;
+    this.timer = timer;
+  }
 
   /// Runs `delivery` after the additional time of one message.
   void oneWay(Runnable delivery) {

@@ -111,11 +111,11 @@ final class PeerLane {
   /// Queues the message and sends it soon. Drops it if the queue is full or the link is cut.
   void offer(Message message) {
     if (transport.faults.cutsTo(peer)) {
-      transport.traffic.droppedByFault.increment();
+      transport.traffic.droppedByFault().increment();
       return;
     }
     if (!outbox.offer(message)) {
-      transport.traffic.droppedByQueue.increment();
+      transport.traffic.droppedByQueue().increment();
     }
     wake();
   }
@@ -202,7 +202,7 @@ final class PeerLane {
     abandon();
     triesReported = !triesReported;
     state = State.BACKING_OFF;
-    transport.traffic.droppedByQueue.add(outbox.clear());
+    transport.traffic.droppedByQueue().add(outbox.clear());
     backoffMillis = Math.min(BACKOFF_MILLIS_MAX, backoffMillis * 2);
     transport.io.schedule(Duration.ofMillis(retryMillis), this::retry);
   }
@@ -284,7 +284,7 @@ final class PeerLane {
         return batch.getMessagesCount() == 0 ? null : batch;
       }
       if (transport.faults.cutsTo(peer)) {
-        transport.traffic.droppedByFault.increment();
+        transport.traffic.droppedByFault().increment();
       } else {
         batch.addMessages(MessageCodec.encode(message));
         bytesLeft -= MessageCodec.sizeOf(message);
@@ -377,7 +377,7 @@ final class PeerLane {
         }
         // A node without messages must introduce itself too, so that its peers know its address.
         batch = batch == null ? transport.batchTo(peer) : batch;
-        transport.traffic.sent.add(batch.getMessagesCount());
+        transport.traffic.sent().add(batch.getMessagesCount());
         if (!introduced) {
           transport.introduce(batch);
           introduced = true;
@@ -426,11 +426,11 @@ final class PeerLane {
       if (stream == this && arrived.getAsk() == asks) {
         if (times) {
           Duration time = Duration.ofNanos(System.nanoTime() - askedNanos);
-          transport.traffic.roundTrips.add(peer, time);
+          transport.traffic.roundTrips().add(peer, time);
           transport.traffic.of(peer).roundTrips().add(time.toNanos());
         }
         contact.answered(reached);
-        transport.mismatch.accepted(peer);
+        transport.mismatch().accepted(peer);
         answered++;
         askedNanos = 0;
         backoffMillis = BACKOFF_MILLIS_MIN;

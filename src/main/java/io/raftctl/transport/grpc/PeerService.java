@@ -98,9 +98,9 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
   private void deliver(NodeId from, long incarnation, int formats, List<Message> messages) {
     for (Message message : messages) {
       if (faults.cutsFrom(from)) {
-        traffic.droppedByFault.increment();
+        traffic.droppedByFault().increment();
       } else {
-        traffic.received.increment();
+        traffic.received().increment();
         node.accept(new Input.Received(message, incarnation, formats));
       }
     }
@@ -181,7 +181,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     private void refuse(Status status, PeerBatch batch, Refusal refusal) {
       ended = true;
-      traffic.refused.increment();
+      traffic.refused().increment();
       limitedLog.log("refused node '" + shown(batch.getFrom()) + "': " + refusal.why());
       Status explained = status.withDescription(refusal.why());
       answers.onError(NodeRefusal.refusal(explained, "refused", "", refusal.kind()));

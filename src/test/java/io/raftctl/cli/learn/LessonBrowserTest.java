@@ -235,7 +235,7 @@ class LessonBrowserTest {
   @Test
   void logsCoverNoButtonOnAPhone() {
     run(ExitCode.DONE, "learn", "figure-8", "--pages", ".");
-    run(ExitCode.DONE, "scenario", "run", "figure-8", "--page", "run.html");
+    run(ExitCode.DONE, "scenario", "run", "figure-8", "--report", "run.html");
     String covered =
         """
         const covered = new Set();
@@ -308,7 +308,7 @@ class LessonBrowserTest {
       "figure-8",
       "--without",
       "own-term-commit",
-      "--page",
+      "--report",
       "run.html",
       "-o",
       "json"

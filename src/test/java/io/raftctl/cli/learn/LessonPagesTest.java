@@ -67,7 +67,7 @@ class LessonPagesTest {
   void fileIsNamedWithoutABrowser() throws IOException {
     Files.delete(folder.resolve("browser"));
 
-    Shell.Run run = run("scenario", "run", "my lesson.raft", "--open", "--page", "run.html");
+    Shell.Run run = run("scenario", "run", "my lesson.raft", "--open", "--report", "run.html");
 
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
     assertThat(run.err()).contains("open " + folder.resolve("run.html") + " in a browser");

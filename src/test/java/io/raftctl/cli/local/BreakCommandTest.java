@@ -13,6 +13,7 @@ import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.lab.script.RecordedCommandLine;
@@ -47,7 +48,7 @@ class BreakCommandTest {
             plan,
             ClusterRegistry.ofUser(env),
             ShellNode.readyThenWaiting(),
-            LocalCluster.Preparation.NONE);
+            ClusterPreparation.NONE);
     Report report =
         new Report(new Console(Console.NO_INPUT, System.out, System.err, env, folder), false);
     new ClusterSession(report, _ -> new RecordedCommandLine(), false).keeper(cluster).start();
@@ -147,7 +148,7 @@ class BreakCommandTest {
             plan,
             ClusterRegistry.ofUser(env),
             ShellNode.readyThenWaiting(),
-            LocalCluster.Preparation.NONE);
+            ClusterPreparation.NONE);
     apart.kill(apart.nodes().getFirst());
     apart.detach();
     Path file = folder.resolve("apart/cluster.json");

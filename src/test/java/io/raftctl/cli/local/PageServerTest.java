@@ -10,6 +10,7 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess.State;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.security.ClientCredentials;
 import io.raftctl.server.live.LiveEvents;
@@ -55,8 +56,7 @@ class PageServerTest {
             OptionalInt.of(FreePorts.choose())); // Tests of other processes use the usual ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     cluster =
-        LocalCluster.start(
-            plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
+        LocalCluster.start(plan, registry, ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
     server =
         new PageServer(cluster, new LiveEvents(TreeMap::new, ClientCredentials.NONE), recording);
   }

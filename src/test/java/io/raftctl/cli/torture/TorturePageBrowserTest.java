@@ -123,7 +123,7 @@ class TorturePageBrowserTest {
       browser.awaitText("#clock", "11.000 s");
       click(browser, "#marks button:last-child");
       browser.awaitText("#clock", "21.000 s");
-      browser.awaitText("#answers", "answers a second");
+      browser.awaitText("#answers", "answers per second");
       browser.run(
           """
           const finger = {pointerType: 'touch', clientX: 0};

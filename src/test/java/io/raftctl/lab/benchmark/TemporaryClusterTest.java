@@ -6,6 +6,7 @@ import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import java.nio.file.Path;
 import java.util.OptionalInt;
@@ -28,7 +29,7 @@ class TemporaryClusterTest {
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (TemporaryCluster _ =
         new TemporaryCluster(
-            LocalCluster.start(plan, registry, graceful, LocalCluster.Preparation.NONE))) {
+            LocalCluster.start(plan, registry, graceful, ClusterPreparation.NONE))) {
       Thread.currentThread().interrupt();
     }
 

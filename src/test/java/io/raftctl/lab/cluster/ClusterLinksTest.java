@@ -10,6 +10,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.client.ScriptedNode;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.system.Signal;
@@ -68,7 +69,7 @@ class ClusterLinksTest {
                 "demo", directory, OptionalInt.of(nodes), OptionalInt.empty(), false, detached)
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     return LocalCluster.start(
-        plan, registry(), ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
+        plan, registry(), ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
   }
 
   private ClusterRegistry registry() {

@@ -3,6 +3,7 @@ package io.raftctl.lab.cluster;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.process.NodeProgram;
 import io.raftctl.testing.Await;
@@ -40,7 +41,7 @@ class ClusterMembersTest {
             false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     try (LocalCluster cluster =
-        LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(plan, registry, program, ClusterPreparation.NONE)) {
       NodeProcess first = cluster.nodes().getFirst();
       FutureTask<NodeProcess> change =
           new FutureTask<>(() -> cluster.members().replace(first, "2"));

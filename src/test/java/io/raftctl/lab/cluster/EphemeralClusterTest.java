@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.security.ClientCredentials;
@@ -71,7 +72,7 @@ class EphemeralClusterTest {
               return true;
             });
     try (LocalCluster cluster =
-        LocalCluster.start(plan, registry, failing, LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(plan, registry, failing, ClusterPreparation.NONE)) {
       NodeProcess node = cluster.nodes().getFirst();
       cluster.kill(node);
       Files.createFile(broken);

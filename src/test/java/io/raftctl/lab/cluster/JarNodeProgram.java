@@ -1,6 +1,7 @@
 package io.raftctl.lab.cluster;
 
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.JavaNodeProgram;
@@ -16,12 +17,12 @@ import java.util.OptionalInt;
 final class JarNodeProgram implements NodeProgram {
   /// Starts a cluster of such nodes, with its data and its registry in `folder`.
   static LocalCluster start(Path folder, int nodes) {
-    return start(folder, nodes, new JarNodeProgram(), LocalCluster.Preparation.NONE);
+    return start(folder, nodes, new JarNodeProgram(), ClusterPreparation.NONE);
   }
 
   /// The same for nodes with another command line, and after a preparation.
   static LocalCluster start(
-      Path folder, int nodes, NodeProgram program, LocalCluster.Preparation preparation) {
+      Path folder, int nodes, NodeProgram program, ClusterPreparation preparation) {
     ClusterPlan plan =
         new ClusterPlan(
             "demo",

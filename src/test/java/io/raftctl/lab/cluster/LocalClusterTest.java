@@ -8,6 +8,7 @@ import io.raftctl.api.ErrorCode;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
@@ -154,7 +155,7 @@ class LocalClusterTest {
 
   @Test
   void programThatCannotRunIsRefused() throws Exception {
-    LocalCluster.Preparation nonsense =
+    ClusterPreparation nonsense =
         it -> new ClusterDirectory(it.directory()).writeProgram("no-such-program -l", "lines");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
@@ -164,7 +165,7 @@ class LocalClusterTest {
     assertThat(registry.find("demo")).isEmpty();
     assertThat(folder.resolve("demo")).doesNotExist();
 
-    LocalCluster.Preparation cat =
+    ClusterPreparation cat =
         it -> new ClusterDirectory(it.directory()).writeProgram("cat", "lines");
     LocalCluster.start(plan("demo"), registry, ShellNode.readyThenWaiting(), cat).close();
   }
@@ -172,7 +173,7 @@ class LocalClusterTest {
   @ParameterizedTest
   @CsvSource({"no-such-program 2>&1, not found", "no-such-program 2>/dev/null, exit code 127"})
   void programThatCannotRunIsRefusedWithAReasonWhereverItsErrorsGo(String command, String reason) {
-    LocalCluster.Preparation nonsense =
+    ClusterPreparation nonsense =
         it -> new ClusterDirectory(it.directory()).writeProgram(command, "lines");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
@@ -186,7 +187,7 @@ class LocalClusterTest {
     ShellNode broken = new ShellNode("echo starting; echo 'raftctl: no such luck'; exit 6");
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
-            () -> LocalCluster.start(plan("demo"), registry, broken, LocalCluster.Preparation.NONE))
+            () -> LocalCluster.start(plan("demo"), registry, broken, ClusterPreparation.NONE))
         .withMessageContaining("failed to start: starting / no such luck");
     assertThat(folder.resolve("demo")).isDirectoryContaining("glob:**/node-1.log");
   }
@@ -200,7 +201,7 @@ class LocalClusterTest {
         new ClusterPlan("broken", place, OptionalInt.of(1), OptionalInt.empty(), true, false);
     Path log = place.log("1");
     assertThatExceptionOfType(ClusterException.class)
-        .isThrownBy(() -> LocalCluster.start(plan, registry, broken, LocalCluster.Preparation.NONE))
+        .isThrownBy(() -> LocalCluster.start(plan, registry, broken, ClusterPreparation.NONE))
         .satisfies(e -> assertThat(e.problem().hint()).isEqualTo("its log is " + log));
 
     assertThat(registry.list()).isEmpty();
@@ -218,7 +219,7 @@ class LocalClusterTest {
                 + ShellNode.readyThenWaiting().script());
     Path log;
     try (LocalCluster cluster =
-        LocalCluster.start(ephemeral("broken"), registry, failing, LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(ephemeral("broken"), registry, failing, ClusterPreparation.NONE)) {
       NodeProcess node = cluster.nodes().getFirst();
       log = node.log();
       cluster.kill(node);
@@ -246,7 +247,7 @@ class LocalClusterTest {
     ClusterPlan plan =
         new ClusterPlan("demo", at("demo"), OptionalInt.of(1), OptionalInt.empty(), true, false);
     try (LocalCluster cluster =
-        LocalCluster.start(plan, registry, beaten, LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(plan, registry, beaten, ClusterPreparation.NONE)) {
       assertThat(cluster.node("1").orElseThrow().address())
           .doesNotEndWith(":" + faster.getFirst().getLocalPort());
       assertThat(registry.list()).hasSize(1);
@@ -369,7 +370,7 @@ class LocalClusterTest {
               .command(node, cluster, peerOptions, readyFile, endsWithParent);
         };
     try (LocalCluster cluster =
-        LocalCluster.start(plan("demo"), registry, noting, LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(plan("demo"), registry, noting, ClusterPreparation.NONE)) {
       assertThat(cluster.ids()).containsExactly("2", "3", "5");
       assertThat(cluster.description().endpoints()).isEqualTo(changed.endpoints());
       assertThat(optionsByNode.get("2")).containsExactly("--peers", changed.founders());
@@ -489,7 +490,7 @@ class LocalClusterTest {
 
   private LocalCluster start(ClusterPlan plan) {
     return LocalCluster.start(
-        plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
+        plan, registry, ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
   }
 
   private ClusterDirectory at(String name) {

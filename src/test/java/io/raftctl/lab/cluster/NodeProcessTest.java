@@ -15,6 +15,7 @@ import io.raftctl.client.ScriptedNode;
 import io.raftctl.client.ScriptedNode.Reply;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.directory.Ports;
@@ -54,7 +55,7 @@ class NodeProcessTest {
             .searchingFrom(Ports.anyBase()); // Tests in other processes use the default ports.
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     return LocalCluster.start(
-        plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE);
+        plan, registry, ShellNode.readyThenWaiting(), ClusterPreparation.NONE);
   }
 
   @Test

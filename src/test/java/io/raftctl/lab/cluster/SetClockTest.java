@@ -7,6 +7,7 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.lab.cluster.directory.ClusterDescription;
 import io.raftctl.lab.cluster.directory.ClusterDescription.State;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.cluster.directory.NodeDescription;
 import io.raftctl.lab.cluster.process.NodeProgram;
@@ -60,7 +61,7 @@ class SetClockTest {
     directory = new ClusterDirectory(folder.resolve("raftctl-demo"));
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.of(2), OptionalInt.empty(), true, false);
-    cluster = LocalCluster.start(plan, registry, NODE, LocalCluster.Preparation.NONE);
+    cluster = LocalCluster.start(plan, registry, NODE, ClusterPreparation.NONE);
   }
 
   @AfterEach

@@ -17,7 +17,9 @@ import io.raftctl.client.Outcome;
 import io.raftctl.client.store.Candidate;
 import io.raftctl.client.store.StoreClient;
 import io.raftctl.client.stream.StreamClient;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.NodeDescription;
+import io.raftctl.lab.cluster.directory.Ports;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.ClientCredentials;
@@ -50,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class UpgradeEndToEndTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final List<String> ALL = List.of("1", "2", "3");
-  private static final List<String> HOSTS = List.of(LocalCluster.HOST);
+  private static final List<String> HOSTS = List.of(Ports.HOST);
   private static final String ALARM = "/v3/maintenance/alarm";
   private static final Map<String, String> RAISE = Map.of("action", "ACTIVATE", "alarm", "NOSPACE");
   private static final String TOKEN = Tokens.hash(Tokens.create());
@@ -68,7 +70,7 @@ class UpgradeEndToEndTest {
     certificates = folder.resolve("certs");
     CertificateAuthority.create(certificates)
         .issue("node", new CertifiedName(ALL, List.of(), HOSTS, Set.of()), Duration.ofDays(1));
-    cluster = JarNodeProgram.start(folder, 3, this::command, LocalCluster.Preparation.NONE);
+    cluster = JarNodeProgram.start(folder, 3, this::command, ClusterPreparation.NONE);
   }
 
   private List<String> command(

@@ -63,7 +63,7 @@ class PaperBrowserTest {
   @BeforeAll
   static void record() throws IOException {
     Files.writeString(folder.resolve("repair.raft"), REPAIR);
-    assertThat(shell().run("scenario", "run", "repair.raft", "--page", "page.html").code())
+    assertThat(shell().run("scenario", "run", "repair.raft", "--report", "page.html").code())
         .isEqualTo(ExitCode.DONE);
     browser = Browser.start();
   }

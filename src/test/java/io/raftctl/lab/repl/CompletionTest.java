@@ -6,6 +6,7 @@ import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.scenario.ScenarioCluster;
 import io.raftctl.lab.script.Cluster;
@@ -59,8 +60,7 @@ class CompletionTest {
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
     try (LocalCluster local =
-        LocalCluster.start(
-            plan, registry, ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE)) {
+        LocalCluster.start(plan, registry, ShellNode.readyThenWaiting(), ClusterPreparation.NONE)) {
       Cluster cluster = new ProcessCluster(local, new RecordedCommandLine(), NO_PAGES);
       Completion completion =
           new Completion(new Interpreter(cluster, _ -> 1, out), new Monitor(cluster, (_, _) -> {}));

@@ -11,6 +11,7 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.script.Interpreter.Result;
 import io.raftctl.testing.Await;
@@ -67,7 +68,7 @@ class ProcessClusterTest {
             false,
             false);
     return LocalCluster.start(
-        plan, new ClusterRegistry(folder.resolve("state")), program, LocalCluster.Preparation.NONE);
+        plan, new ClusterRegistry(folder.resolve("state")), program, ClusterPreparation.NONE);
   }
 
   private Interpreter runner(LocalCluster of) {

@@ -81,10 +81,12 @@ class NamedFaultsTest {
       case FLAPPING_LEADER -> List.of(Mark.LEADER_FLAPPED, Mark.MESSAGE_LOST);
       case SLOW_DISK -> List.of(Mark.DISK_HUNG);
       case FULL_DISK -> List.of(Mark.DISK_FULL_AND_HEALED);
-      case CRASH_STORM -> List.of(Mark.POWER_FAILED, Mark.PROCESS_KILLED, Mark.CRASH_STORM);
-      case CLOCK_JUMP -> List.of(Mark.CLOCK_JUMPED, Mark.ALL_CLOCKS_JUMPED);
-      case MEMBERSHIP_CHURN -> List.of(Mark.NODE_MOVED);
+      case KILL -> List.of(Mark.POWER_FAILED, Mark.PROCESS_KILLED, Mark.CRASH_STORM);
+      case CLOCK -> List.of(Mark.CLOCK_JUMPED, Mark.ALL_CLOCKS_JUMPED);
+      case MEMBERSHIP -> List.of(Mark.NODE_MOVED);
       case LOST_DISK -> List.of(Mark.DISK_LOST);
+      case PAUSE -> List.of(Mark.NODE_PAUSED);
+      case RESTART -> List.of(Mark.POWER_FAILED, Mark.PROCESS_KILLED);
       case BIT_ROT -> List.of(Mark.POWER_FAILED, Mark.VOTE_LOST_AND_REGAINED, Mark.ENTRY_REPAIRED);
     };
   }
@@ -100,14 +102,14 @@ class NamedFaultsTest {
       case SLOW_DISK, BIT_ROT, LOST_DISK ->
           mark == Mark.POWER_FAILED || mark == Mark.PROCESS_KILLED;
       // A node restarts when it moves, and some joining nodes never get large messages.
-      case MEMBERSHIP_CHURN ->
+      case MEMBERSHIP ->
           mark == Mark.POWER_FAILED
               || mark == Mark.PROCESS_KILLED
               || mark == Mark.MESSAGE_LOST
               || mark == Mark.NODE_JOINED;
       // Without room a node may not even start.
       case FULL_DISK -> mark == Mark.DISK_FAILED;
-      case PARTITION, FLAPPING_LEADER, CRASH_STORM, CLOCK_JUMP -> false;
+      case PARTITION, FLAPPING_LEADER, KILL, CLOCK, PAUSE, RESTART -> false;
     };
   }
 
@@ -131,7 +133,7 @@ class NamedFaultsTest {
   void withAllFaultsEachOccurs() {
     Set<Mark> reached = reached(EnumSet.allOf(NamedFault.class));
 
-    EnumSet<NamedFault> always = EnumSet.range(NamedFault.PARTITION, NamedFault.CLOCK_JUMP);
+    EnumSet<NamedFault> always = EnumSet.range(NamedFault.PARTITION, NamedFault.CLOCK);
     assertThat(always).allMatch(fault -> reached.containsAll(expected(fault)));
     assertThat(reached).contains(Mark.DISK_LOST, Mark.VOTE_LOST_AND_REGAINED);
   }
@@ -161,7 +163,7 @@ class NamedFaultsTest {
   @Test
   void otherPropertiesAreDrawnFromTheSeed() {
     for (long seed = 1; seed <= 50; seed++) {
-      RunOptions jumps = new RunOptions(7, EnumSet.of(NamedFault.CLOCK_JUMP));
+      RunOptions jumps = new RunOptions(7, EnumSet.of(NamedFault.CLOCK));
       WorldConfig drawn = RandomWorlds.of(seed, RunOptions.NONE).world();
       WorldConfig chosen = RandomWorlds.of(seed, jumps).world();
       assertThat(chosen.nodes()).isEqualTo(7);

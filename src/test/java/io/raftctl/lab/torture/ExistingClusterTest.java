@@ -11,6 +11,7 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import io.raftctl.lab.torture.nemesis.Repeater;
 import java.net.InetAddress;
@@ -67,6 +68,6 @@ class ExistingClusterTest {
     ClusterPlan plan =
         new ClusterPlan("demo", directory, OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
+    return LocalCluster.start(plan, registry, program, ClusterPreparation.NONE);
   }
 }

@@ -96,7 +96,7 @@ final class CoreInvariants {
       require(entry.index() == index + 1, node, "applied " + entry + " out of order");
       List<NodeId> holders =
           nodes.stream().filter(it -> it.disk.keeps(entry)).map(it -> it.id).toList();
-      boolean decided = node.raft().members().decided(holders::contains);
+      boolean decided = node.raft().members().hasQuorum(holders::contains);
       require(decided, node, "committed " + entry + " on the disks of " + holders + " only");
       committed.add(entry);
       committedIn.add(node.raft().term());

@@ -33,25 +33,25 @@ class ConfigurationTest {
   class Deciding {
     @Test
     void majorityDecides() {
-      assertThat(THREE.decided(nodes(1, 3)::contains)).isTrue();
-      assertThat(THREE.decided(nodes(2)::contains)).isFalse();
-      assertThat(Configuration.EMPTY.decided(_ -> true)).isFalse();
+      assertThat(THREE.hasQuorum(nodes(1, 3)::contains)).isTrue();
+      assertThat(THREE.hasQuorum(nodes(2)::contains)).isFalse();
+      assertThat(Configuration.EMPTY.hasQuorum(_ -> true)).isFalse();
     }
 
     @Test
     void duringAChangeBothMajoritiesMustAgree() {
       Configuration joint = change(nodes(3, 4, 5)).from(THREE);
       assertThat(joint.joint()).isTrue();
-      assertThat(joint.decided(nodes(1, 2, 3)::contains)).isFalse();
-      assertThat(joint.decided(nodes(3, 4, 5)::contains)).isFalse();
-      assertThat(joint.decided(nodes(2, 3, 4)::contains)).isTrue();
+      assertThat(joint.hasQuorum(nodes(1, 2, 3)::contains)).isFalse();
+      assertThat(joint.hasQuorum(nodes(3, 4, 5)::contains)).isFalse();
+      assertThat(joint.hasQuorum(nodes(2, 3, 4)::contains)).isTrue();
     }
 
     @Test
     void learnersDoNotCount() {
       Configuration learning = change(nodes(1, 2, 3), 4, 5).from(THREE);
       assertThat(learning.joint()).isFalse();
-      assertThat(learning.decided(nodes(1, 4, 5)::contains)).isFalse();
+      assertThat(learning.hasQuorum(nodes(1, 4, 5)::contains)).isFalse();
       assertThat(learning.members()).isEqualTo(nodes(1, 2, 3, 4, 5));
     }
 
@@ -78,9 +78,9 @@ class ConfigurationTest {
         long expected = 0;
         for (long number = 0; number < 5; number++) {
           long least = number;
-          expected = configuration.decided(node -> numbers.get(node) >= least) ? least : expected;
+          expected = configuration.hasQuorum(node -> numbers.get(node) >= least) ? least : expected;
         }
-        assertThat(configuration.reached(numbers::get)).isEqualTo(expected);
+        assertThat(configuration.quorumIndex(numbers::get)).isEqualTo(expected);
       }
     }
 
@@ -146,8 +146,8 @@ class ConfigurationTest {
 
     private static void overlap(Configuration one, Configuration next, SortedSet<NodeId> all) {
       for (SortedSet<NodeId> some : subsets(all)) {
-        if (one.decided(some::contains)) {
-          assertThat(next.decided(node -> !some.contains(node)))
+        if (one.hasQuorum(some::contains)) {
+          assertThat(next.hasQuorum(node -> !some.contains(node)))
               .as("%s decide in %s, all others in %s", some, one, next)
               .isFalse();
         }

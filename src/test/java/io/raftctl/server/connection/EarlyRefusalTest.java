@@ -70,7 +70,7 @@ class EarlyRefusalTest {
   }
 
   private long count(String method, String code) {
-    return one.services.reports.kinds().stream()
+    return one.services.reports().kinds().stream()
         .filter(kind -> kind.name().equals(method) && kind.ended().containsKey(code))
         .mapToLong(kind -> kind.ended().get(code).sum())
         .sum();

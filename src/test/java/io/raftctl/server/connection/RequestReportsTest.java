@@ -2,7 +2,7 @@ package io.raftctl.server.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Credentials;
 import io.raftctl.service.RequestException;
@@ -21,12 +21,12 @@ class RequestReportsTest {
   void onlyDenialsAreLoggedAndAFloodIsCut() {
     reports
         .begin("KV/Range", "unary", client)
-        .end("OutOfRange", new RequestException(Refusal.COMPACTED));
+        .end("OutOfRange", new RequestException(EtcdError.COMPACTED));
     for (int i = 0; i < 100; i++) {
       RequestReports.Running request = reports.begin("KV/Put", "unary", client);
       var _ = request.admitted(Caller.NODE);
       request.end(
-          "PermissionDenied", new RequestException(Refusal.PERMISSION_DENIED.problem("" + i)));
+          "PermissionDenied", new RequestException(EtcdError.PERMISSION_DENIED.problem("" + i)));
     }
 
     assertThat(log)

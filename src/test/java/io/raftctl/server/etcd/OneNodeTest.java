@@ -35,8 +35,8 @@ import io.raftctl.server.http.RequestOrigin;
 import io.raftctl.server.http.RouteRequest;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Entrance;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.TestAccess;
 import io.raftctl.service.budget.RequestMemory;
@@ -159,9 +159,9 @@ class OneNodeTest {
     KVGrpc.KVBlockingStub node = KVGrpc.newBlockingStub(one.channel);
     RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
     assertThat(node.range(get).getCount()).isZero();
-    assertThat(one.node.counters().reads.sum()).isOne();
+    assertThat(one.node.counters().reads().sum()).isOne();
     assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isZero();
-    assertThat(one.node.counters().reads.sum()).isEqualTo(2);
+    assertThat(one.node.counters().reads().sum()).isEqualTo(2);
   }
 
   /// An injected fault may change the node's clock.
@@ -308,7 +308,7 @@ class OneNodeTest {
   }
 
   private int health(Map<String, String> query) throws Exception {
-    return new HealthProbe(one.served, one.services.store, one.services.admin)
+    return new HealthProbe(one.served, one.services.store(), one.services.admin())
         .health(
             request("GET", "/health", query, new Credentials(null, null, true), ""), Caller.NODE)
         .get(30, TimeUnit.SECONDS)
@@ -402,13 +402,13 @@ class OneNodeTest {
         new NodeRequest.Submit(new SessionCommand.Plain(new RequestId(1, 1), new byte[1])),
         Duration.ofMinutes(1),
         _ -> {});
-    Caller stranger = new Caller(Entrance.RAFTCTL, Permissions.ALL);
+    Caller stranger = new Caller(ClientApi.RAFTCTL, Permissions.ALL);
     one.node.caughtUpOnce = false;
 
-    assertThatThrownBy(() -> one.services.admin.log(stranger, 1, Duration.ZERO))
+    assertThatThrownBy(() -> one.services.admin().log(stranger, 1, Duration.ZERO))
         .hasMessageContaining("has not caught up");
-    assertThat(one.services.admin.log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
+    assertThat(one.services.admin().log(Caller.NODE, 1, Duration.ZERO)).hasSize(1);
     one.node.caughtUpOnce = true;
-    assertThat(one.services.admin.log(stranger, 1, Duration.ZERO)).hasSize(1);
+    assertThat(one.services.admin().log(stranger, 1, Duration.ZERO)).hasSize(1);
   }
 }

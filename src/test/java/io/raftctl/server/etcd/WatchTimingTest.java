@@ -67,7 +67,7 @@ class WatchTimingTest {
     assertThat(stream.read().getWatchId()).isEqualTo(1);
     one.put("other");
 
-    one.services.store.watches().reportProgress();
+    one.services.store().watches().reportProgress();
     WatchResponse report = stream.read();
     assertThat(report.getWatchId()).isZero();
     assertThat(report.getEventsCount()).isZero();
@@ -152,7 +152,7 @@ class WatchTimingTest {
       assertThat(node.range(get.toBuilder().setSerializable(true).build()).getCount()).isZero();
       arrived.complete(null);
       Await.until("all watches begin", () -> stream.replies().size() == 51);
-      assertThat(one.node.counters().reads.sum())
+      assertThat(one.node.counters().reads().sum())
           .as("the first watch, this call, and all other watches")
           .isEqualTo(3);
       assertThat(stream.replies())
@@ -179,7 +179,7 @@ class WatchTimingTest {
       var _ = KVGrpc.newFutureStub(follower.channel).put(put);
       var _ = KVGrpc.newFutureStub(follower.channel).range(NEWEST_REVISION);
       Await.until(
-          "the later read has reached the leader", () -> one.node.counters().reads.sum() == 2);
+          "the later read has reached the leader", () -> one.node.counters().reads().sum() == 2);
       assertThat(submitted).isNotDone();
 
       confirmed.complete(null);
@@ -251,7 +251,7 @@ class WatchTimingTest {
     create(stream, watch("k").setStartRevision(2).setProgressNotify(true));
     assertThat(stream.read().getCompactRevision()).isEqualTo(3);
 
-    one.services.store.watches().reportProgress();
+    one.services.store().watches().reportProgress();
     WatchProgressRequest progress = WatchProgressRequest.getDefaultInstance();
     for (int i = 0; i < 2; i++) { // The first reply may precede the other report.
       stream.write(WatchRequest.newBuilder().setProgressRequest(progress).build());

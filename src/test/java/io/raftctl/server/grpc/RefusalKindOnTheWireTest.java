@@ -2,7 +2,7 @@ package io.raftctl.server.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.transport.RefusalKind;
 import org.junit.jupiter.api.Test;
@@ -17,6 +17,6 @@ class RefusalKindOnTheWireTest {
   }
 
   private static RequestException overTheWire(RequestException refusal) {
-    return (RequestException) GrpcProblems.decode(GrpcProblems.encode(refusal, Entrance.RAFTCTL));
+    return (RequestException) GrpcProblems.decode(GrpcProblems.encode(refusal, ClientApi.RAFTCTL));
   }
 }

@@ -236,7 +236,7 @@ class ScriptedPageBrowserTest {
       browser.open("http://127.0.0.1:" + port.port() + "/#on=n1");
       browser.awaitText("#sentence", "writes work");
       isRevoked = true;
-      browser.awaitText("h1", "This page needs an access token");
+      browser.awaitText("h1", "The web UI needs an access token");
       assertThat(browser.run("return location.hash")).isEqualTo("#on=n1");
     }
   }

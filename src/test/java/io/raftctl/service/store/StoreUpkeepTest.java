@@ -8,6 +8,7 @@ import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.raft.members.FormatVersion;
 import io.raftctl.raft.role.NodeRole;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.KeyValueStore;
 import io.raftctl.store.keyspace.KeySpace;

@@ -157,10 +157,10 @@ class PeerDeliveryTest {
     one.faults.block();
     Message fromBlocked = heartbeat(ONE, TWO);
     Message toBlocked = heartbeat(TWO, ONE);
-    long droppedBefore = one.traffic.droppedByFault.sum();
+    long droppedBefore = one.traffic.droppedByFault().sum();
     one.send(fromBlocked);
     two.send(toBlocked);
-    Await.until("both are dropped", () -> one.traffic.droppedByFault.sum() >= droppedBefore + 2);
+    Await.until("both are dropped", () -> one.traffic.droppedByFault().sum() >= droppedBefore + 2);
 
     one.faults.unblock();
     awaitArrival(one, two);
@@ -197,7 +197,7 @@ class PeerDeliveryTest {
     Message cut = heartbeat(ONE, TWO);
     one.send(cut);
     awaitArrival(two, one);
-    Await.until("it is dropped", () -> one.traffic.droppedByFault.sum() >= 1);
+    Await.until("it is dropped", () -> one.traffic.droppedByFault().sum() >= 1);
 
     one.faults.unblock(new Link(ONE, TWO));
     awaitArrival(one, two);
@@ -214,7 +214,7 @@ class PeerDeliveryTest {
     two.faults.block(new Link(ONE, TWO));
     Message cut = heartbeat(ONE, TWO);
     one.send(cut);
-    Await.until("it is dropped", () -> two.traffic.droppedByFault.sum() >= 1);
+    Await.until("it is dropped", () -> two.traffic.droppedByFault().sum() >= 1);
     awaitArrival(two, one);
 
     two.faults.unblock();
@@ -233,8 +233,8 @@ class PeerDeliveryTest {
       }
     }
     // The socket's backlog and the connection are closed, so queued messages are dropped.
-    Await.until("all are dropped", () -> one.traffic.droppedByQueue.sum() == 100);
-    assertThat(one.traffic.sent.sum()).isZero();
+    Await.until("all are dropped", () -> one.traffic.droppedByQueue().sum() == 100);
+    assertThat(one.traffic.sent().sum()).isZero();
   }
 
   @Test
@@ -252,7 +252,7 @@ class PeerDeliveryTest {
     }
     one.faults.block();
     allQueued.complete(true);
-    Await.until("all are dropped", () -> one.traffic.droppedByFault.sum() == queued.size());
+    Await.until("all are dropped", () -> one.traffic.droppedByFault().sum() == queued.size());
 
     one.faults.unblock();
     awaitArrival(one, two);
@@ -268,12 +268,12 @@ class PeerDeliveryTest {
     awaitArrival(one, two);
     for (int i = 0; i < 3; i++) {
       open.removeLast().close();
-      long droppedBefore = one.traffic.droppedByQueue.sum();
+      long droppedBefore = one.traffic.droppedByQueue().sum();
       Await.until(
           "the loss is noticed",
           () -> {
             one.send(heartbeat(ONE, TWO));
-            return one.traffic.droppedByQueue.sum() > droppedBefore;
+            return one.traffic.droppedByQueue().sum() > droppedBefore;
           });
       awaitArrival(one, node("2", port), Duration.ofSeconds(5));
     }
@@ -288,7 +288,7 @@ class PeerDeliveryTest {
         "the peer is found missing",
         () -> {
           one.send(heartbeat(ONE, TWO));
-          return one.traffic.droppedByQueue.sum() > 0;
+          return one.traffic.droppedByQueue().sum() > 0;
         });
     awaitArrival(one, node("2", port));
   }
@@ -303,7 +303,7 @@ class PeerDeliveryTest {
         Socket first = silent.accept()) {
       assertThat(first.isConnected()).isTrue();
       one.send(heartbeat(ONE, TWO));
-      Await.until("it is given up", () -> one.traffic.droppedByQueue.sum() == 1);
+      Await.until("it is given up", () -> one.traffic.droppedByQueue().sum() == 1);
     }
     awaitArrival(one, node("2", port));
   }
@@ -319,7 +319,7 @@ class PeerDeliveryTest {
       for (int i = 0; i < 64; i++) {
         one.send(large);
       }
-      assertThat(one.traffic.droppedByQueue.sum()).isGreaterThanOrEqualTo(48);
+      assertThat(one.traffic.droppedByQueue().sum()).isGreaterThanOrEqualTo(48);
       awaitArrival(one, three);
     }
   }

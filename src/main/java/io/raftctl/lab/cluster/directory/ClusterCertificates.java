@@ -3,7 +3,6 @@ package io.raftctl.lab.cluster.directory;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.Problem;
 import io.raftctl.api.file.FileErrors;
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.security.CertificateAuthority;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.TlsFiles;
@@ -55,10 +54,10 @@ public final class ClusterCertificates {
   }
 
   /// Makes a new cluster use TLS if that is wanted.
-  public static LocalCluster.Preparation preparation(boolean tls) {
+  public static ClusterPreparation preparation(boolean tls) {
     return tls
         ? cluster -> new ClusterCertificates(cluster.directory()).create()
-        : LocalCluster.Preparation.NONE;
+        : ClusterPreparation.NONE;
   }
 
   /// The options of a node for TLS; none if the cluster uses plain text. A node gets its
@@ -69,7 +68,7 @@ public final class ClusterCertificates {
     }
     if (!Files.exists(file(node, "crt"))) {
       try {
-        CertifiedName names = CertifiedName.ofNode(node, List.of(LocalCluster.HOST, "localhost"));
+        CertifiedName names = CertifiedName.ofNode(node, List.of(Ports.HOST, "localhost"));
         CertificateAuthority.open(folder).issue(node, names, CertificateAuthority.LIFE);
       } catch (IOException e) {
         Problem problem = FileErrors.problem(e).orHint("restore the files in " + folder);

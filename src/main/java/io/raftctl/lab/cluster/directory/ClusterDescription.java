@@ -45,6 +45,9 @@ public record ClusterDescription(
     NodeTimes times,
     String founders,
     List<NodeDescription> nodes) {
+  /// With more, an election takes longer than people wait.
+  public static final int SLOW_MAX = 50;
+
   /// The state by its processes.
   public enum State {
     /// An interactive session or a script runs it.

@@ -7,7 +7,6 @@ import com.grack.nanojson.JsonParserException;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.Address;
 import io.raftctl.api.JsonData;
-import io.raftctl.lab.cluster.ClusterPlan;
 import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,7 +94,7 @@ public final class ClusterJson {
           process(json, KEEPER),
           json.getBoolean("detached", false),
           json.getBoolean("ephemeral", false),
-          Math.clamp(json.getInt("slow", 1), 1, ClusterPlan.SLOW_MAX),
+          Math.clamp(json.getInt("slow", 1), 1, ClusterDescription.SLOW_MAX),
           json.getBoolean("paper", false),
           new NodeTimes(json.getString("electionTimeout", ""), json.getString("heartbeat", "")),
           founders(json),

@@ -28,11 +28,17 @@ import org.jspecify.annotations.Nullable;
 /// The state of a cluster is only in its own `cluster.json`. If the cluster is gone, its entry is
 /// deleted when the list is next read. A running cluster is found without an entry, too, by its
 /// processes ([RunningCluster]).
-public record ClusterRegistry(Path folder) {
+public final class ClusterRegistry {
   // The file lock excludes other processes, and this lock excludes other threads of this process.
   private static final ReentrantLock IN_PROCESS = new ReentrantLock();
 
   private static final String FOLDER_HINT = "set XDG_STATE_HOME to a directory that can be written";
+
+  private final Path folder;
+
+  public ClusterRegistry(Path folder) {
+    this.folder = folder;
+  }
 
   /// The registry in `$XDG_STATE_HOME/raftctl/clusters`, by default below `~/.local/state`, and on
   /// Windows below `%LOCALAPPDATA%`.

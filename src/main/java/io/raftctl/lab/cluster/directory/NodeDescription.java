@@ -1,6 +1,5 @@
 package io.raftctl.lab.cluster.directory;
 
-import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.system.ProcessIdentity;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,8 @@ public record NodeDescription(
   public static NodeDescription in(ClusterDirectory directory, String id, Ports ports, int index) {
     return new NodeDescription(
         id,
-        LocalCluster.HOST + ":" + ports.client(index),
-        LocalCluster.HOST + ":" + ports.http(index),
+        Ports.HOST + ":" + ports.client(index),
+        Ports.HOST + ":" + ports.http(index),
         null,
         directory.data(id),
         directory.log(id));

@@ -1,7 +1,6 @@
 package io.raftctl.lab.cluster.directory;
 
 import io.raftctl.api.ClusterException;
-import io.raftctl.lab.cluster.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// and `base + i - 1 + 1000` for operators. Nodes that are added later use free ports of the same
 /// block.
 public record Ports(int base, int nodes) {
+  /// Local clusters are not reachable from other machines.
+  public static final String HOST = "127.0.0.1";
+
   /// The variable with the first port to try. With different values, users who do not see each
   /// other's clusters use different ports.
   private static final String VARIABLE = "RAFTCTL_BASE_PORT";
@@ -144,7 +146,7 @@ public record Ports(int base, int nodes) {
   private static boolean canListen(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.ofLiteral(LocalCluster.HOST), port));
+      socket.bind(new InetSocketAddress(InetAddress.ofLiteral(HOST), port));
       return true;
     } catch (IOException e) {
       return false;

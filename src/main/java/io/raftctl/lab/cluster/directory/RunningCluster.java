@@ -20,14 +20,7 @@ import java.util.regex.Pattern;
 /// The command line of a node (`JavaNodeProgram`) names its cluster and directory. Windows does not
 /// show it, so no cluster is found there. Only Linux also shows the environment and the working
 /// directory.
-///
-/// @param description the content of `cluster.json`, even if the directory was moved; if it was
-///   deleted, a description of the running nodes
-/// @param startedIn the path of the directory when the nodes were started
-/// @param registry the registry that the nodes' environment names; the default one if the system
-///   does not show it
-public record RunningCluster(
-    ClusterDescription description, Path startedIn, ClusterRegistry registry) {
+public final class RunningCluster {
   /// Has the cluster's name in the environment of its nodes. Release 0.1.0 does not set it.
   public static final String NAME_VARIABLE = "RAFTCTL_LOCAL_CLUSTER";
 
@@ -41,6 +34,33 @@ public record RunningCluster(
       ProcessHandle process,
       boolean detached,
       NodeDescription description) {}
+
+  private final ClusterDescription description;
+  private final Path startedIn;
+  private final ClusterRegistry registry;
+
+  /// @param description the content of `cluster.json`, even if the directory was moved; if it was
+  ///   deleted, a description of the running nodes
+  /// @param startedIn the path of the directory when the nodes were started
+  /// @param registry the registry that the nodes' environment names; the default one if the system
+  ///   does not show it
+  public RunningCluster(ClusterDescription description, Path startedIn, ClusterRegistry registry) {
+    this.description = description;
+    this.startedIn = startedIn;
+    this.registry = registry;
+  }
+
+  ClusterDescription description() {
+    return description;
+  }
+
+  Path startedIn() {
+    return startedIn;
+  }
+
+  ClusterRegistry registry() {
+    return registry;
+  }
 
   /// All clusters whose processes this user may inspect.
   static List<RunningCluster> all() {

@@ -11,9 +11,20 @@ import java.util.function.Function;
 /// Sends each request to exactly one node, with a short timeout.
 ///
 /// User commands go through `ClusterClient` instead, which finds the leader and retries.
-///
-/// @param timeout the limit for the whole exchange
-public record NodeProbe(Duration timeout, ClientCredentials credentials) {
+public final class NodeProbe {
+  private final Duration timeout;
+  private final ClientCredentials credentials;
+
+  /// @param timeout the limit for the whole exchange
+  public NodeProbe(Duration timeout, ClientCredentials credentials) {
+    this.timeout = timeout;
+    this.credentials = credentials;
+  }
+
+  public ClientCredentials credentials() {
+    return credentials;
+  }
+
   /// For nodes on other machines. A connection and an answer take two round trips, and a lost
   /// packet costs one to three seconds.
   public static NodeProbe far(ClientCredentials credentials) {

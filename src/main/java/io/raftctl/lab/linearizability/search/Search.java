@@ -24,11 +24,7 @@ import java.util.function.BooleanSupplier;
 /// return or at a later one, and all longer prefixes are illegal too.
 ///
 /// @param <S> the states of the object
-/// @param operations on one object
-/// @param wordsMax the memory for visited states, in words of eight bytes
-/// @param expired whether the time is up; asked now and then
-public record Search<S>(
-    Model<S> model, List<Operation> operations, long wordsMax, BooleanSupplier expired) {
+public final class Search<S> {
   /// Each search for a smaller prefix takes at most this many times the steps of the first search,
   /// or [#PREFIX_STEPS_MIN] if that is more.
   private static final int PREFIX_EFFORT = 4;
@@ -37,6 +33,22 @@ public record Search<S>(
 
   /// The step limit of the search for an illegal answer before an impossible one.
   private static final long EARLIER_STEPS_MAX = 1 << 18;
+
+  private final Model<S> model;
+  private final List<Operation> operations;
+  private final long wordsMax;
+  private final BooleanSupplier expired;
+
+  /// @param operations on one object
+  /// @param wordsMax the memory for visited states, in words of eight bytes
+  /// @param expired whether the time is up; asked now and then
+  public Search(
+      Model<S> model, List<Operation> operations, long wordsMax, BooleanSupplier expired) {
+    this.model = model;
+    this.operations = operations;
+    this.wordsMax = wordsMax;
+    this.expired = expired;
+  }
 
   /// Searches to the end, or gives up after `stepsMax` steps.
   public Verdict run(String key, long stepsMax) {

@@ -8,13 +8,13 @@ import io.raftctl.client.ClientSession;
 import io.raftctl.client.logic.Failure;
 import io.raftctl.client.logic.LeaderSearch;
 import io.raftctl.client.logic.Retries;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.node.SimulatedServices;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,7 +131,7 @@ final class ClientProcess {
   ///
   /// @param request gets a caller with the node's part of the time limit
   <A> Call<A> request(
-      Entrance entrance, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
+      ClientApi api, BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request) {
     long bytes = random.nextInt(LARGE_ONE_IN) > 0 ? SMALL_BYTES : random.nextLong(LARGE_BYTES_MAX);
     return (node, limit, done, failed) -> {
       Consumer<Runnable> end = firstOnly();
@@ -146,16 +146,17 @@ final class ClientProcess {
       if (run == null) {
         back.accept(() -> failed.accept(REFUSED));
       } else if (reaches(node)) {
-        Caller caller = SimulatedServices.caller(entrance, limit.multipliedBy(3).dividedBy(4));
+        Caller caller = SimulatedServices.caller(api, limit.multipliedBy(3).dividedBy(4));
         deliver(
             run,
             () ->
-                run.services.answer(
-                    bytes,
-                    caller,
-                    request,
-                    answer -> back.accept(() -> done.accept(answer)),
-                    no -> back.accept(() -> failed.accept(new Failure(no.problem(), true)))));
+                run.services()
+                    .answer(
+                        bytes,
+                        caller,
+                        request,
+                        answer -> back.accept(() -> done.accept(answer)),
+                        no -> back.accept(() -> failed.accept(new Failure(no.problem(), true)))));
       }
     };
   }

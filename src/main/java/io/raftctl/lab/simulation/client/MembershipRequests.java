@@ -2,9 +2,9 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.Address;
 import io.raftctl.lab.simulation.config.FaultConfig;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.node.SimulatedServices;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.Raft;
@@ -141,7 +141,7 @@ public final class MembershipRequests {
     }
     Map<String, String> own = Map.of(node.id().value(), node.address().toString());
     MemberRequest request = MemberRequest.of(own, List.of(), List.of(), true).sentByTheNodes();
-    var registered = asked.services.register(request, node.incarnation(), false);
+    var registered = asked.services().register(request, node.incarnation(), false);
     var _ =
         registered.whenComplete(
             (_, failure) -> {

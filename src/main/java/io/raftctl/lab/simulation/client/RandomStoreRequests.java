@@ -9,12 +9,19 @@ import java.util.random.RandomGenerator;
 
 /// Draws requests to the store. They write only a few keys, so that many requests affect the same
 /// key, and read the keys of all clients.
-///
-/// @param known a revision that the client knows
-record RandomStoreRequests(RandomGenerator random, long known) {
+final class RandomStoreRequests {
   private static final int KEYS = 5;
   private static final List<Request.Target> TARGETS =
       List.of(Request.Target.values()).subList(1, Request.Target.values().length);
+
+  private final RandomGenerator random;
+  private final long known;
+
+  /// @param known a revision that the client knows
+  RandomStoreRequests(RandomGenerator random, long known) {
+    this.random = random;
+    this.known = known;
+  }
 
   /// Whether requests of the store's clients, their leases or their locks may change this key.
   static boolean mayWrite(String key) {

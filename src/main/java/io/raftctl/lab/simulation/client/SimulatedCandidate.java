@@ -7,7 +7,7 @@ import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.LockHistory;
 import io.raftctl.lab.simulation.world.World;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.store.Candidates;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -84,7 +84,7 @@ final class SimulatedCandidate {
   private void askNode(Bytes value, Duration life) {
     ClientProcess.Call<Map.Entry<Long, Long>> lock =
         process.request(
-            Entrance.ETCD,
+            ClientApi.ETCD,
             (services, caller) -> {
               Candidates all = new Candidates(services.store(), caller, Bytes.of(name));
               services.after(life, all::cancel);

@@ -2,11 +2,11 @@ package io.raftctl.lab.simulation.client;
 
 import io.raftctl.lab.simulation.config.FaultConfig;
 import io.raftctl.lab.simulation.invariants.Violation;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.script.Action;
 import io.raftctl.lab.simulation.script.Action.Request;
 import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Answer;
 import io.raftctl.raft.Input.Consistency;

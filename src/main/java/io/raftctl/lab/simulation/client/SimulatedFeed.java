@@ -7,7 +7,7 @@ import io.raftctl.client.store.logic.WatchCursor;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.invariants.WatchCheck;
-import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.watch.WatchReply;

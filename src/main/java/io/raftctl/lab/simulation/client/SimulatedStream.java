@@ -9,7 +9,7 @@ import io.raftctl.client.logic.LeaderSearch;
 import io.raftctl.client.stream.logic.StreamSender;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
-import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.statemachine.session.RequestHeader;
 import io.raftctl.store.request.Request;

@@ -4,15 +4,15 @@ import io.raftctl.api.RequestId;
 import io.raftctl.client.logic.Retries;
 import io.raftctl.lab.simulation.coverage.Mark;
 import io.raftctl.lab.simulation.invariants.Violation;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.node.SimulatedServices;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.raft.NodeId;
 import io.raftctl.security.CertifiedName;
 import io.raftctl.security.Tokens;
 import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.Credentials;
-import io.raftctl.service.Entrance;
 import io.raftctl.statemachine.access.AccessToken;
 import io.raftctl.statemachine.access.KeyGrant;
 import io.raftctl.statemachine.access.UserChange;
@@ -31,16 +31,26 @@ import java.util.function.BiFunction;
 /// An operator who turns Auth on, gives a user a key, and takes the permission away again. From
 /// then on, no node may apply a write of this user or answer a read, however far it is behind. The
 /// operator also creates an access token and revokes it.
-record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
+final class SimulatedUser {
   private static final Bytes KEY = Bytes.of("user");
   private static final int ROUNDS = 12;
   private static final Duration PAUSE = Duration.ofMillis(150);
   private static final KeyGrant GRANT =
       KeyGrant.of(KeyGrant.Kind.READ_WRITE, KEY.toArray(), new byte[0]);
 
+  private final StoreClients clients;
+  private final ClientProcess process;
+  private final String name;
+
+  SimulatedUser(StoreClients clients, ClientProcess process, String name) {
+    this.clients = clients;
+    this.process = process;
+    this.name = name;
+  }
+
   void begin() {
     AccessToken token = new AccessToken(Tokens.hash(name), "", List.of("read"), "", 0);
-    call((at, caller) -> at.tokens.create(caller, token), () -> revoke(token));
+    call((at, caller) -> at.tokens().create(caller, token), () -> revoke(token));
     change(
         List.of(
             new UserChange(Kind.USER_ADD, UserTable.ROOT),
@@ -56,7 +66,7 @@ record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
   private void revoke(AccessToken token) {
     call(
         (at, caller) ->
-            at.tokens.revoke(caller, token.id()).thenAccept(it -> check(at, token, it.late())),
+            at.tokens().revoke(caller, token.id()).thenAccept(it -> check(at, token, it.late())),
         () -> {});
   }
 
@@ -67,7 +77,7 @@ record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
             : new UserChange(Kind.USER_DELETE, name);
     // Like a client of etcd, it asks any node, once.
     process
-        .<Boolean>request(Entrance.ETCD, (services, caller) -> services.change(caller, revocation))
+        .<Boolean>request(ClientApi.ETCD, (services, caller) -> services.change(caller, revocation))
         .to(process.anyNode(), process.timeout, _ -> tryAllNodes(ROUNDS), _ -> {});
   }
 
@@ -86,18 +96,19 @@ record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
   private <A> void call(
       BiFunction<SimulatedServices, Caller, CompletableFuture<A>> request, Runnable done) {
     RequestId id = new RequestId(clients.world().nextSession(), 1);
-    var call = process.request(Entrance.RAFTCTL, (at, it) -> request.apply(at, it.withWriteId(id)));
+    var call =
+        process.request(ClientApi.RAFTCTL, (at, it) -> request.apply(at, it.withWriteId(id)));
     process.callLeader(Retries.Kind.COMMAND, call, _ -> done.run(), _ -> {});
   }
 
   /// Each member must have dropped a revoked token, unless the answer names it as late.
   private void check(SimulatedServices leader, AccessToken token, List<String> late) {
     clients.world().coverage().reach(Mark.TOKEN_REVOKED);
-    for (NodeId member : leader.tokens.served().members().keySet()) {
+    for (NodeId member : leader.tokens().served().members().keySet()) {
       NodeRun run = clients.world().node(member).run();
       if (run != null
           && !late.contains(member.value())
-          && run.services.commands().node().access().ofHash(token.hash()) != null) {
+          && run.services().commands().node().access().ofHash(token.hash()) != null) {
         throw new Violation("tokens: node " + member + " accepts a revoked token");
       }
     }
@@ -108,7 +119,7 @@ record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
       return;
     }
     // As the manual says, a node that has never known a user does not wait for its log.
-    if (clients.world().machines().stream().allMatch(node -> node.accessCopy.users().isUsed())) {
+    if (clients.world().machines().stream().allMatch(node -> node.accessCopy().users().isUsed())) {
       clients.world().coverage().reach(Mark.USER_REVOKED);
       for (SimulatedNode node : clients.world().machines()) {
         Request put = clients.leased(KEY, 0);
@@ -132,7 +143,7 @@ record SimulatedUser(StoreClients clients, ClientProcess process, String name) {
     Credentials client = new Credentials(certificate, null, true);
     process
         .request(
-            Entrance.ETCD,
+            ClientApi.ETCD,
             (services, unknown) -> {
               Caller caller = services.admit(client, unknown);
               return services.store().execute(caller, request, Result.class);

@@ -1,7 +1,7 @@
 package io.raftctl.lab.simulation.client;
 
 import io.raftctl.lab.simulation.invariants.WatchCheck;
-import io.raftctl.lab.simulation.node.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.store.request.KeyRange;
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.RequestId;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.ClientHistory;
+import io.raftctl.lab.simulation.world.SimulatedNode;
 import io.raftctl.node.Answer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;

@@ -11,15 +11,15 @@ import io.raftctl.lab.simulation.invariants.ShownStates;
 import io.raftctl.lab.simulation.invariants.StoreHistory;
 import io.raftctl.lab.simulation.invariants.Violation;
 import io.raftctl.lab.simulation.invariants.WatchCheck;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.node.SimulatedServices;
 import io.raftctl.lab.simulation.script.StoreRequest;
 import io.raftctl.lab.simulation.time.RandomSources;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.lab.simulation.world.World;
 import io.raftctl.node.Cancellation;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.store.lease.LeaseService;
 import io.raftctl.service.store.watch.KeyEventReader;
@@ -189,7 +189,7 @@ public final class StoreClients {
   static ClientProcess.Call<Reply> submission(
       ClientProcess process, Supplier<RequestHeader> header, byte[] command) {
     return process.request(
-        Entrance.RAFTCTL,
+        ClientApi.RAFTCTL,
         (services, caller) ->
             services.reply(
                 done -> services.commands().submit(caller, header.get(), command, done)));
@@ -214,7 +214,7 @@ public final class StoreClients {
     long floor = answered;
     process
         .request(
-            Entrance.ETCD,
+            ClientApi.ETCD,
             (services, caller) -> {
               Caller client =
                   caller.withWriteId(id).withCancellation(cancellation(node, services, request));
@@ -275,7 +275,7 @@ public final class StoreClients {
   /// A call that renews a lease.
   static ClientProcess.Call<LeaseService.State> renewal(ClientProcess process, long lease) {
     return process.request(
-        Entrance.HTTP, (services, caller) -> services.store().leases().renew(caller, lease));
+        ClientApi.HTTP, (services, caller) -> services.store().leases().renew(caller, lease));
   }
 
   /// Reads the newest keys, the oldest ones and others at one node, and the local keys of each.
@@ -299,7 +299,7 @@ public final class StoreClients {
       ClientProcess process, Request.Range range, boolean isLocal) {
     ClientProcess.Call<Result.Range> read =
         process.request(
-            Entrance.HTTP,
+            ClientApi.HTTP,
             (services, caller) ->
                 isLocal
                     ? services.store().readStale(caller, range, Result.Range.class)
@@ -345,15 +345,15 @@ public final class StoreClients {
     NodeRun run = node.run();
     process
         .<Long>request(
-            Entrance.HTTP, (services, caller) -> services.store().watches().start(caller, keys))
+            ClientApi.HTTP, (services, caller) -> services.store().watches().start(caller, keys))
         .to(
             node,
             process.timeout,
             newest -> {
               sees(newest, floor);
               if (run != null && node.isCurrent(run)) {
-                KeyEventReader reader = run.services.store().watches().reader(keys, newest + 1);
-                run.services.after(EVENTS_TIME, reader::close);
+                KeyEventReader reader = run.services().store().watches().reader(keys, newest + 1);
+                run.services().after(EVENTS_TIME, reader::close);
                 readEvents(run, reader, keys, newest + 1);
               }
             },
@@ -406,7 +406,7 @@ public final class StoreClients {
   }
 
   private List<String> budgetsInUse() {
-    return world.runs().flatMap(run -> run.services.budgetUse.inUse().stream()).toList();
+    return world.runs().flatMap(run -> run.services().budgetUse().inUse().stream()).toList();
   }
 
   private void awaitNone(Supplier<Collection<?>> left, long micros, String violation) {

@@ -1,12 +1,12 @@
 package io.raftctl.lab.simulation.client;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
-import io.raftctl.lab.simulation.node.SimulatedServices;
+import io.raftctl.api.EtcdError;
+import io.raftctl.lab.simulation.world.NodeRun;
+import io.raftctl.lab.simulation.world.SimulatedNode;
+import io.raftctl.lab.simulation.world.SimulatedServices;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
@@ -75,11 +75,12 @@ final class WatchConnection implements ReplyStream<WatchReply> {
     this.node = node;
     NodeRun at = node.run();
     this.run = at;
-    this.disturbances = at == null ? 0 : at.disturbances;
+    this.disturbances = at == null ? 0 : at.disturbances();
     if (at == null) {
       failure = new RequestException(ClientProcess.REFUSED.problem());
     } else if (client.reaches(node)) {
-      client.deliver(at, () -> open(at.services, new WatchRequest.Create(0, keys, from, OPTIONS)));
+      client.deliver(
+          at, () -> open(at.services(), new WatchRequest.Create(0, keys, from, OPTIONS)));
     }
   }
 
@@ -90,9 +91,9 @@ final class WatchConnection implements ReplyStream<WatchReply> {
       end(new RequestException(ErrorCode.UNAVAILABLE, "no memory for a stream", ""));
       return;
     }
-    services.budgetUse.taken(Share.STREAMS, STREAM_BYTES);
+    services.budgetUse().taken(Share.STREAMS, STREAM_BYTES);
     Caller caller =
-        SimulatedServices.caller(Entrance.HTTP, client.timeout)
+        SimulatedServices.caller(ClientApi.HTTP, client.timeout)
             .withMemory(new RequestMemory(account));
     RequestStream<WatchRequest> opened = services.store().watches().open(caller, this);
     stream = opened;
@@ -121,7 +122,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
 
   @Override
   public void end(@Nullable Throwable cause) {
-    failure = cause == null ? new RequestException(Refusal.WATCH_CANCELED) : cause;
+    failure = cause == null ? new RequestException(EtcdError.WATCH_CANCELED) : cause;
     onReply.run();
   }
 
@@ -143,7 +144,7 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   WatchReply read() {
     if (unread.isEmpty()) {
       throw SimulatedServices.problem(
-          failure == null ? new RequestException(Refusal.CONNECTION_LOST) : failure);
+          failure == null ? new RequestException(EtcdError.CONNECTION_LOST) : failure);
     }
     if (!isReady() && run != null && stream != null) {
       stalls.merge(client.nanos(), client.nanos() - blockedNanos, Long::sum);
@@ -157,27 +158,27 @@ final class WatchConnection implements ReplyStream<WatchReply> {
   /// Whether nothing has disturbed the watch: it has begun to report, the client has read all
   /// replies in time, and the node has neither crashed, paused nor loaded a snapshot.
   boolean isServing() {
-    boolean isCalm = run != null && isNodeAlive() && run.disturbances == disturbances;
+    boolean isCalm = run != null && isNodeAlive() && run.disturbances() == disturbances;
     return isCalm && hasReported && !wasStalled && unread.isEmpty();
   }
 
   /// The oldest revision that the node can report now.
   long oldestRevision() {
-    return run == null ? 0 : run.services.store().localKeys().watchableRevision();
+    return run == null ? 0 : run.services().store().localKeys().watchableRevision();
   }
 
   /// The node notices this also behind a cut link, as it does by its keep-alive probes.
   void close() {
     NodeRun at = run;
     if (at != null) {
-      client.deliver(at, () -> release(at.services));
+      client.deliver(at, () -> release(at.services()));
     }
   }
 
   private void release(SimulatedServices services) {
     if (stream != null && memory != null) {
       stream.onCancel();
-      services.budgetUse.returned(Share.STREAMS, STREAM_BYTES);
+      services.budgetUse().returned(Share.STREAMS, STREAM_BYTES);
       memory.close();
     }
   }

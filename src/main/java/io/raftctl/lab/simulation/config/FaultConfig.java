@@ -35,5 +35,7 @@ public enum FaultConfig implements Named {
   /// Disks hang, for a while or until their nodes are killed.
   HANGING_DISKS,
   /// A node loses its disk and comes back with an empty one under its old id.
-  LOST_DISKS;
+  LOST_DISKS,
+  /// All nodes are restarted, one at a time.
+  RESTARTS
 }

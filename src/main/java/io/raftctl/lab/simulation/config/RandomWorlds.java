@@ -40,7 +40,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
     RandomWorlds draw(RunOptions options) {
       int drawn = pick(1, 2, 3, 3, 3, 4, 5, 5, 7);
       LoadConfig pace = pace();
-      int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP_CHURN) ? 1 : 0, pick(0, 1, 2, 2));
+      int spares = Math.max(faults.isNamed(NamedFault.MEMBERSHIP) ? 1 : 0, pick(0, 1, 2, 2));
       RotConfig rot = rot();
       EnumSet<FaultConfig> possibleFaults = possibleFaults(rot);
       WorldConfig world =
@@ -117,7 +117,7 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
         return drawn;
       }
       boolean stay =
-          !faults.isNamed(NamedFault.LOST_DISK) && !faults.isNamed(NamedFault.MEMBERSHIP_CHURN);
+          !faults.isNamed(NamedFault.LOST_DISK) && !faults.isNamed(NamedFault.MEMBERSHIP);
       if (!faults.isNamed(NamedFault.BIT_ROT) || !stay) {
         return RotConfig.NONE;
       }
@@ -146,20 +146,21 @@ public record RandomWorlds(WorldConfig world, LoadConfig pace) {
 
     private EnumSet<FaultConfig> possibleFaults(RotConfig rot) {
       EnumSet<FaultConfig> all = EnumSet.noneOf(FaultConfig.class);
-      boolean crashes = faults.has(NamedFault.CRASH_STORM, oneIn(2));
+      boolean crashes = faults.has(NamedFault.KILL, oneIn(2));
       put(all, FaultConfig.CRASHES, crashes || faults.isNamed(NamedFault.BIT_ROT));
-      put(all, FaultConfig.STORMS, faults.has(NamedFault.CRASH_STORM, oneIn(4)));
+      put(all, FaultConfig.STORMS, faults.has(NamedFault.KILL, oneIn(4)));
       put(all, FaultConfig.PARTITIONS, faults.has(NamedFault.PARTITION, oneIn(2)));
       put(all, FaultConfig.FLAPS, faults.has(NamedFault.FLAPPING_LEADER, oneIn(4)));
-      put(all, FaultConfig.PAUSES, faults.hasNameless(oneIn(4)));
+      put(all, FaultConfig.PAUSES, faults.has(NamedFault.PAUSE, oneIn(4)));
+      put(all, FaultConfig.RESTARTS, faults.isNamed(NamedFault.RESTART));
       // In half of the worlds with paused nodes, the whole machines are suspended.
       boolean suspends = RandomSources.of(seed, "suspension").nextBoolean();
       put(all, FaultConfig.SUSPENSIONS, suspends && all.contains(FaultConfig.PAUSES));
-      put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK_JUMP, oneIn(4)));
+      put(all, FaultConfig.JUMPS, faults.has(NamedFault.CLOCK, oneIn(4)));
       put(all, FaultConfig.TRANSFERS, faults.hasNameless(oneIn(3)));
-      put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
-      put(all, FaultConfig.JOINS, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
-      put(all, FaultConfig.MOVES, faults.mayHave(NamedFault.MEMBERSHIP_CHURN, oneIn(3)));
+      put(all, FaultConfig.CHANGES, faults.has(NamedFault.MEMBERSHIP, oneIn(3)));
+      put(all, FaultConfig.JOINS, faults.mayHave(NamedFault.MEMBERSHIP, oneIn(3)));
+      put(all, FaultConfig.MOVES, faults.mayHave(NamedFault.MEMBERSHIP, oneIn(3)));
       put(all, FaultConfig.FULL_DISKS, faults.has(NamedFault.FULL_DISK, oneIn(2)));
       put(all, FaultConfig.FAILING_DISKS, faults.hasNameless(oneIn(4)));
       put(all, FaultConfig.HANGING_DISKS, faults.has(NamedFault.SLOW_DISK, oneIn(4)));

@@ -106,7 +106,7 @@ public enum Mark {
   MEMORY_COMPACTED,
 
   /// A node passes a request on to the leader.
-  REQUEST_PASSED_ON,
+  REQUEST_FORWARDED,
   /// A node drops a write, because its client has cancelled it.
   WRITE_CANCELLED,
   /// A request waits for the budget of a node, or a stream is refused.

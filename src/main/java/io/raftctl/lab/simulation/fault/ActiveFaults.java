@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// them were chosen, each world has one. (Bit rot without damaged entries still damages votes and
 /// snapshots.)
 ///
-/// Some faults, such as pauses and lost messages, have no [NamedFault]. These faults without a name
-/// occur as the seed has drawn them, unless the user has chosen something other than `all`.
+/// Some faults, such as leader transfers and lost messages, have no [NamedFault]. These faults
+/// without a name occur as the seed has drawn them, unless the user has chosen something other than
+/// `all`.
 public final class ActiveFaults {
   private final @Nullable Set<NamedFault> named;
   private final boolean all;
@@ -33,12 +34,11 @@ public final class ActiveFaults {
     // A node may lose its disk only if the others stay members. Damaged entries can be repaired
     // only if the members stay and keep their disks.
     List<NamedFault> exclusive =
-        new ArrayList<>(
-            List.of(NamedFault.BIT_ROT, NamedFault.MEMBERSHIP_CHURN, NamedFault.LOST_DISK));
+        new ArrayList<>(List.of(NamedFault.BIT_ROT, NamedFault.MEMBERSHIP, NamedFault.LOST_DISK));
     exclusive.retainAll(mine);
     if (exclusive.size() > 1) {
       NamedFault chosen = exclusive.get(random.nextInt(exclusive.size()));
-      mine.remove(NamedFault.MEMBERSHIP_CHURN);
+      mine.remove(NamedFault.MEMBERSHIP);
       mine.remove(NamedFault.LOST_DISK);
       mine.add(chosen);
     }

@@ -13,13 +13,17 @@ public enum NamedFault implements Named {
   /// Disks are full for a while, some of them when a snapshot is written or received.
   FULL_DISK,
   /// Nodes crash, many of them one after another.
-  CRASH_STORM,
+  KILL,
   /// Clocks of nodes jump ahead.
-  CLOCK_JUMP,
+  CLOCK,
   /// Members are added and removed, change roles, and move to new addresses.
-  MEMBERSHIP_CHURN,
+  MEMBERSHIP,
   /// A node loses its disk and comes back with an empty one.
   LOST_DISK,
-  /// Data on a node's disk are damaged in a power loss.
-  BIT_ROT;
+  /// Data on a node's disk are corrupted in a power loss.
+  BIT_ROT,
+  /// Nodes are frozen for a while.
+  PAUSE,
+  /// A rolling restart of all nodes.
+  RESTART
 }

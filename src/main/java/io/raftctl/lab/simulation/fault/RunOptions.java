@@ -1,5 +1,6 @@
 package io.raftctl.lab.simulation.fault;
 
+import io.raftctl.lab.FaultNames;
 import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -19,6 +20,7 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
 
   public static final int NODES_MAX = 7;
 
+  private static final String DISK_WORD = "disk";
   private static final String ALL_WORD = "all";
   private static final String NONE_WORD = "none";
 
@@ -46,7 +48,9 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
       switch (word) {
         case ALL_WORD -> faults.addAll(EnumSet.allOf(NamedFault.class));
         case NONE_WORD -> {}
-        default -> faults.add(fault(word));
+        case DISK_WORD ->
+            faults.addAll(List.of(NamedFault.SLOW_DISK, NamedFault.FULL_DISK, NamedFault.BIT_ROT));
+        default -> faults.add(fault(FaultNames.current(word)));
       }
     }
     return faults;
@@ -54,8 +58,8 @@ public record RunOptions(int nodes, @Nullable Set<NamedFault> faults) {
 
   private static NamedFault fault(String word) {
     String refusal =
-        "'%s' is not a nemesis; choose from %s, %s and %s"
-            .formatted(word, Named.choices(NamedFault.values()), ALL_WORD, NONE_WORD);
+        "'%s' is not a nemesis; choose from %s, %s, %s and %s"
+            .formatted(word, Named.choices(NamedFault.values()), DISK_WORD, ALL_WORD, NONE_WORD);
     return Named.find(NamedFault.values(), word)
         .orElseThrow(() -> new IllegalArgumentException(refusal));
   }

@@ -34,8 +34,8 @@ final class QuorumOverlap {
     return IntStream.range(0, 1 << nodes.size())
         .anyMatch(
             part ->
-                before.decided(node -> (part >> nodes.indexOf(node) & 1) == 1)
-                    && now.decided(node -> (part >> nodes.indexOf(node) & 1) == 0));
+                before.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 1)
+                    && now.hasQuorum(node -> (part >> nodes.indexOf(node) & 1) == 0));
   }
 
   private static String allVoters(Configuration members) {

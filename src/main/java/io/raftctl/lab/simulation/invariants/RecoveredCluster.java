@@ -31,12 +31,17 @@ import java.util.Objects;
 
 /// Checks the recovery of a cluster from one node's disk: the new cluster must have all data of
 /// that node, and the same store after the last entry.
-///
-/// @param options the options of the new log
-public record RecoveredCluster(LogOptions options) {
+public final class RecoveredCluster {
   private static final String CLUSTER = "recovered";
   private static final NodeId NODE = new NodeId("1");
   private static final long INCARNATION = 7;
+
+  private final LogOptions options;
+
+  /// @param options the options of the new log
+  public RecoveredCluster(LogOptions options) {
+    this.options = options;
+  }
 
   /// Recovers the data on `disk`, whose node is down, into `empty`.
   ///

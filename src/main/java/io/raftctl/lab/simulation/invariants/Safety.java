@@ -225,7 +225,7 @@ public final class Safety {
                 && !knowsLostEntry(node)
                 && !disk(node).lacksSnapshot()
                 && !lostDisks.containsKey(node);
-    return counts.test(candidate) && members.decided(counts.and(isNotAhead));
+    return counts.test(candidate) && members.hasQuorum(counts.and(isNotAhead));
   }
 
   private boolean knowsLostEntry(NodeId node) {
@@ -434,8 +434,8 @@ public final class Safety {
     Configuration before = membersBefore.getOrDefault(raft.id(), raft.members());
     Violation.unless(
         !isStrict
-            || raft.members().decided(node -> isDurable(node, id))
-            || before.decided(node -> isDurable(node, id)),
+            || raft.members().hasQuorum(node -> isDurable(node, id))
+            || before.hasQuorum(node -> isDurable(node, id)),
         "commit: node %s committed %s, which is synced on too few of %s",
         raft.id(),
         id,

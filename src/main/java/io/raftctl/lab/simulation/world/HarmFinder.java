@@ -110,7 +110,7 @@ public final class HarmFinder {
 
   /// Whether a node has uncut links to a majority of running nodes.
   boolean reachesMajority(Raft raft) {
-    return raft.members().decided(it -> it.equals(raft.id()) || isReachable(raft.id(), it));
+    return raft.members().hasQuorum(it -> it.equals(raft.id()) || isReachable(raft.id(), it));
   }
 
   private boolean isReachable(NodeId from, NodeId to) {
@@ -264,7 +264,7 @@ public final class HarmFinder {
     if (cause != null
         && raft.term() > ledTerm
         && raft.members()
-            .decided(it -> it.equals(id) || (!it.equals(cause.node()) && isReachable(id, it)))) {
+            .hasQuorum(it -> it.equals(id) || (!it.equals(cause.node()) && isReachable(id, it)))) {
       found(
           ("Node %s led term %d with a majority, and was deposed at %s: node %s returned with"
                       + " term %d.")

@@ -7,9 +7,6 @@ import io.raftctl.lab.simulation.coverage.ClusterStates;
 import io.raftctl.lab.simulation.coverage.Coverage;
 import io.raftctl.lab.simulation.invariants.CancelledWrites;
 import io.raftctl.lab.simulation.invariants.Safety;
-import io.raftctl.lab.simulation.node.MachineFailure;
-import io.raftctl.lab.simulation.node.NodeRun;
-import io.raftctl.lab.simulation.node.SimulatedNode;
 import io.raftctl.lab.simulation.observers.ClientHistory;
 import io.raftctl.lab.simulation.observers.MessageText;
 import io.raftctl.lab.simulation.observers.MessageText.Way;
@@ -201,7 +198,7 @@ public final class World {
   private static void measured(SimulatedNode node, NodeId peer, long micros) {
     NodeRun run = node.run();
     if (run != null) {
-      run.roundTrips.add(peer, Duration.ofNanos(1_000 * micros));
+      run.roundTrips().add(peer, Duration.ofNanos(1_000 * micros));
     }
   }
 
@@ -300,7 +297,7 @@ public final class World {
   /// Whether others could commit the entries of this leader: a majority without it runs on disks
   /// that have room and do not hang.
   public boolean othersTakeEntries(Raft leader) {
-    return leader.members().decided(it -> !it.equals(leader.id()) && node(it).takesEntries());
+    return leader.members().hasQuorum(it -> !it.equals(leader.id()) && node(it).takesEntries());
   }
 
   /// Whether a node may get another address now. The log must contain the current addresses of all
@@ -344,7 +341,7 @@ public final class World {
     Predicate<NodeId> holds = member -> safety.disk(member).holdsAllUpTo(base);
     // With an external program, a node needs a leader's marks (ReplyMark) to apply entries, so the
     // others must be able to elect a leader.
-    boolean canLead = safety.members().decided(it -> !it.equals(loser) && holds.test(it));
+    boolean canLead = safety.members().hasQuorum(it -> !it.equals(loser) && holds.test(it));
     return machines.stream().noneMatch(SimulatedNode::lostDisk)
         && others.stream().anyMatch(holds)
         && (canLead || !config.core().appliesAsync())
@@ -384,7 +381,7 @@ public final class World {
   public void keepHistory() {
     if (!keepsHistory) {
       keepsHistory = true;
-      runs().forEach(run -> run.services.keepHistory());
+      runs().forEach(run -> run.services().keepHistory());
     }
   }
 

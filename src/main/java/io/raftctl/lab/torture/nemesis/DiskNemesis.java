@@ -16,10 +16,22 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /// Injects disk faults that need a restart of the node: failed syncs and flipped bits.
-record DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random random) {
+final class DiskNemesis {
   private static final Duration FAILURE_TIME_MAX = Duration.ofSeconds(10);
   private static final int SYNCS_MAX = 50;
   private static final int FLIPS_MAX = 8;
+
+  private final LocalCluster cluster;
+  private final TargetNodes targets;
+  private final Gate gate;
+  private final Random random;
+
+  DiskNemesis(LocalCluster cluster, TargetNodes targets, Gate gate, Random random) {
+    this.cluster = cluster;
+    this.targets = targets;
+    this.gate = gate;
+    this.random = random;
+  }
 
   /// Fails a sync of some nodes, which ends their processes. A node that syncs too seldom keeps
   /// running.

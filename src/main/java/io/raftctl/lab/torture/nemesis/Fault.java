@@ -1,5 +1,6 @@
 package io.raftctl.lab.torture.nemesis;
 
+import io.raftctl.lab.FaultNames;
 import io.raftctl.lab.Named;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +26,11 @@ public enum Fault implements Named {
   /// Restarts every node, one after the other.
   RESTART(Access.PROCESSES, "process restarted", "processes restarted"),
   /// Replaces a node, dead or alive, by a new one.
-  MEMBERSHIP(Access.PROCESSES, "member replaced", "members replaced");
+  MEMBERSHIP(Access.PROCESSES, "member replaced", "members replaced"),
+  // One kind of disk fault each.
+  SLOW_DISK(Access.OPERATOR_PORTS, "sync slowed", "syncs slowed"),
+  FULL_DISK(Access.OPERATOR_PORTS, "write refused", "writes refused"),
+  BIT_ROT(Access.PROCESSES, "bit flipped", "bits flipped");
 
   /// The least access to the nodes with which a fault can be injected.
   public enum Access {
@@ -44,6 +49,11 @@ public enum Fault implements Named {
     this.effects = effects;
   }
 
+  /// Whether a run without `--nemesis` has this fault. [#DISK] includes the others.
+  public boolean isDefault() {
+    return this != SLOW_DISK && this != FULL_DISK && this != BIT_ROT;
+  }
+
   public boolean needs(Access wanted) {
     return access == wanted;
   }
@@ -60,12 +70,9 @@ public enum Fault implements Named {
     return Arrays.stream(words.split(",", -1)).map(Fault::of).distinct().toList();
   }
 
-  /// Also accepts the former names `block` and `replace`.
   private static Fault of(String word) {
-    if (word.equals("block") || word.equals("replace")) {
-      return word.equals("block") ? PARTITION : MEMBERSHIP;
-    }
     String refusal = "unknown --nemesis '" + word + "'; choose from " + Named.choices(values());
-    return Named.find(values(), word).orElseThrow(() -> new IllegalArgumentException(refusal));
+    return Named.find(values(), FaultNames.current(word))
+        .orElseThrow(() -> new IllegalArgumentException(refusal));
   }
 }

@@ -19,16 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /// Injects disk and clock faults into nodes that keep running.
-///
-/// @param machines the clients for machine faults, by node id
-/// @param prefix of the key for the writes that fill the disk
-public record MachineNemesis(
-    Function<String, MachineFaultsClient> machines,
-    Endpoints endpoints,
-    String prefix,
-    TargetNodes targets,
-    Gate gate,
-    Random random) {
+public final class MachineNemesis {
   private static final int SLOW_MILLIS_MIN = 50;
   private static final int SLOW_MILLIS_MAX = 1000;
   private static final int JUMP_MILLIS_MAX = 60_000;
@@ -40,6 +31,30 @@ public record MachineNemesis(
   private static final int FILLERS = 8;
 
   private static final String FILLER = "x".repeat(64 << 10);
+
+  private final Function<String, MachineFaultsClient> machines;
+  private final Endpoints endpoints;
+  private final String prefix;
+  private final TargetNodes targets;
+  private final Gate gate;
+  private final Random random;
+
+  /// @param machines the clients for machine faults, by node id
+  /// @param prefix of the key for the writes that fill the disk
+  public MachineNemesis(
+      Function<String, MachineFaultsClient> machines,
+      Endpoints endpoints,
+      String prefix,
+      TargetNodes targets,
+      Gate gate,
+      Random random) {
+    this.machines = machines;
+    this.endpoints = endpoints;
+    this.prefix = prefix;
+    this.targets = targets;
+    this.gate = gate;
+    this.random = random;
+  }
 
   Injection slow() throws InterruptedException {
     List<MachineFaultsClient> those = minority();

@@ -56,6 +56,10 @@ public final class ProcessNemesis implements Nemesis {
       case KILL -> kill();
       case PAUSE -> halt("paused", targets.minority(), NodeProcess::pause, NodeProcess::resume);
       case DISK -> disk();
+      case BIT_ROT ->
+          cluster.ids().size() == 1
+              ? new Injection("did not corrupt the only copy", 0)
+              : disks.rot();
       case RESTART -> restart();
       case MEMBERSHIP -> replace();
       default -> requests.inject(fault);

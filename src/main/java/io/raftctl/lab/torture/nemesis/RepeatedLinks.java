@@ -6,12 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Repeats changes of links, because a node may be busy and a message to it may be lost.
-public record RepeatedLinks(ClusterLinks links, Repeater repeater) {
+public final class RepeatedLinks {
   private record Direction(String from, String to) {
     @Override
     public String toString() {
       return from + ">" + to;
     }
+  }
+
+  private final ClusterLinks links;
+  private final Repeater repeater;
+
+  public RepeatedLinks(ClusterLinks links, Repeater repeater) {
+    this.links = links;
+    this.repeater = repeater;
   }
 
   /// Blocks all messages from each node of `from` to each node of `to`.

@@ -6,12 +6,17 @@ import io.raftctl.client.ClusterClient;
 import java.time.Duration;
 
 /// Repeats requests that may safely arrive twice, because a busy node may answer late.
-///
-/// @param time how long a request that fails is repeated
-public record Repeater(Duration time) {
+public final class Repeater {
   public static final Repeater USUAL = new Repeater(Duration.ofSeconds(20));
 
   private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final Duration time;
+
+  /// @param time how long a request that fails is repeated
+  public Repeater(Duration time) {
+    this.time = time;
+  }
 
   /// Returns once the request has succeeded.
   ///

@@ -10,15 +10,27 @@ import org.jspecify.annotations.Nullable;
 
 /// Injects the faults that need only requests to the nodes: blocked links, disk faults and clock
 /// faults. A remote cluster gets no others, because this process could not start its nodes again.
-///
-/// @param nodes the ids of all nodes, also of those that are never cut off
-public record RequestNemesis(
-    RepeatedLinks links,
-    Supplier<List<String>> nodes,
-    MachineNemesis machines,
-    TargetNodes targets,
-    Gate gate)
-    implements Nemesis {
+public final class RequestNemesis implements Nemesis {
+  private final RepeatedLinks links;
+  private final Supplier<List<String>> nodes;
+  private final MachineNemesis machines;
+  private final TargetNodes targets;
+  private final Gate gate;
+
+  /// @param nodes the ids of all nodes, also of those that are never cut off
+  public RequestNemesis(
+      RepeatedLinks links,
+      Supplier<List<String>> nodes,
+      MachineNemesis machines,
+      TargetNodes targets,
+      Gate gate) {
+    this.links = links;
+    this.nodes = nodes;
+    this.machines = machines;
+    this.targets = targets;
+    this.gate = gate;
+  }
+
   /// Chooses the faults for a remote cluster.
   ///
   /// @param words names for [Fault#parse], or null for all possible faults
@@ -31,7 +43,8 @@ public record RequestNemesis(
                 it ->
                     it.needs(Access.CLIENT_PORTS) || (operators && it.needs(Access.OPERATOR_PORTS)))
             .toList();
-    List<Fault> wanted = words == null ? possible : Fault.parse(words);
+    List<Fault> wanted =
+        words == null ? possible.stream().filter(Fault::isDefault).toList() : Fault.parse(words);
     for (Fault fault : wanted) {
       if (!possible.contains(fault)) {
         throw new IllegalArgumentException(refusal(fault, possible));
@@ -52,6 +65,8 @@ public record RequestNemesis(
     return switch (fault) {
       case PARTITION -> partition();
       case DISK -> targets.random().nextBoolean() ? machines.slow() : machines.full();
+      case SLOW_DISK -> machines.slow();
+      case FULL_DISK -> machines.full();
       case CLOCK -> machines.clock();
       default -> throw new AssertionError(fault + " cannot be injected by requests");
     };

@@ -8,12 +8,25 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /// Draws the nodes for a fault and its duration from a random source.
-///
-/// @param nodes the ids of the nodes that may have faults
-/// @param view observes the cluster
-public record TargetNodes(Supplier<List<String>> nodes, Supplier<Observation> view, Random random) {
+public final class TargetNodes {
   private static final int DURATION_MILLIS_MIN = 200;
   private static final int DURATION_MILLIS_MAX = 2000;
+
+  private final Supplier<List<String>> nodes;
+  private final Supplier<Observation> view;
+  private final Random random;
+
+  /// @param nodes the ids of the nodes that may have faults
+  /// @param view observes the cluster
+  public TargetNodes(Supplier<List<String>> nodes, Supplier<Observation> view, Random random) {
+    this.nodes = nodes;
+    this.view = view;
+    this.random = random;
+  }
+
+  Random random() {
+    return random;
+  }
 
   /// Draws a minority, but at least one node. If the leader may have faults, it is drawn with a
   /// probability of at least one half.

@@ -19,7 +19,7 @@ import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.AccessControl;
 import io.raftctl.service.Blocking;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.RequestException;
 import java.time.Duration;
 import java.util.List;
@@ -30,13 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Answers the routes below `/v3`, and those below `/v3beta`, which etcd 3.4 serves too.
-///
-/// @param methods by their full names
-public record JsonGateway(
-    Map<String, RpcMethod<?, ?>> methods,
-    AccessControl access,
-    LeaderRequirement requirement,
-    RequestReports reports) {
+public final class JsonGateway {
   private static final Map<String, String> METHODS =
       Map.ofEntries(
           Map.entry("/v3/kv/range", "etcdserverpb.KV/Range"),
@@ -89,6 +83,23 @@ public record JsonGateway(
           Map.entry("/v3/election/observe", "v3electionpb.Election/Observe"),
           Map.entry("/v3/election/resign", "v3electionpb.Election/Resign"));
 
+  private final Map<String, RpcMethod<?, ?>> methods;
+  private final AccessControl access;
+  private final LeaderRequirement requirement;
+  private final RequestReports reports;
+
+  /// @param methods by their full names
+  public JsonGateway(
+      Map<String, RpcMethod<?, ?>> methods,
+      AccessControl access,
+      LeaderRequirement requirement,
+      RequestReports reports) {
+    this.methods = methods;
+    this.access = access;
+    this.requirement = requirement;
+    this.reports = reports;
+  }
+
   @SuppressWarnings("FutureReturnValueIgnored") // The inner future is the result.
   public CompletableFuture<RouteResponse> answer(RouteRequest request, Caller anybody) {
     String path = request.path().replaceFirst("^/v3beta/", "/v3/");
@@ -119,7 +130,7 @@ public record JsonGateway(
     try {
       caller =
           report
-              .admitted(method.admit(access, request.client(), Entrance.HTTP))
+              .admitted(method.admit(access, request.client(), ClientApi.HTTP))
               .withMemory(request.memory())
               .withCancellation(cancellation);
       if (needsLeader) {
@@ -130,7 +141,7 @@ public record JsonGateway(
       Status denied =
           refusal.code() == ErrorCode.DENIED && refusal.refusal() == null
               ? Status.PERMISSION_DENIED.withDescription(refusal.message())
-              : GrpcProblems.encode(refusal, Entrance.HTTP).getStatus();
+              : GrpcProblems.encode(refusal, ClientApi.HTTP).getStatus();
       report.end(GrpcProblems.label(denied.getCode()), refusal);
       return CompletableFuture.completedFuture(JsonErrors.response(denied));
     } catch (StatusRuntimeException unreadable) {

@@ -9,7 +9,7 @@ import io.raftctl.server.grpc.RpcMethod;
 import io.raftctl.server.http.ResponseBody;
 import io.raftctl.server.http.RouteResponse;
 import io.raftctl.service.Caller;
-import io.raftctl.service.Entrance;
+import io.raftctl.service.ClientApi;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import java.io.ByteArrayOutputStream;
@@ -114,7 +114,7 @@ final class JsonReplies<A> implements ReplyStream<A> {
     }
     hasEnded = true;
     Status status =
-        failure == null ? Status.OK : GrpcProblems.encode(failure, Entrance.HTTP).getStatus();
+        failure == null ? Status.OK : GrpcProblems.encode(failure, ClientApi.HTTP).getStatus();
     report.end(GrpcProblems.label(status.getCode()), failure);
     if (isStream) {
       if (failure != null) {

@@ -6,7 +6,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.raftctl.api.Address;
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.node.Answer;
 import io.raftctl.proto.etcd.ClusterGrpc;
 import io.raftctl.proto.etcd.Member;
@@ -38,20 +38,39 @@ import java.util.function.Function;
 ///
 /// Replies have the header of the node that was asked: `etcdctl` waits until that node lists a new
 /// member.
-///
-/// @param scheme the scheme of the nodes' addresses, `http` or `https`
-/// @param learnersMax as in [io.raftctl.server.etcd.EtcdSettings]
-public record ClusterMethods(
-    ServedNode served,
-    MemberService service,
-    LeaderForwarder leader,
-    EtcdLink link,
-    KnownAttributes attributes,
-    EtcdIds ids,
-    String scheme,
-    int learnersMax) {
+public final class ClusterMethods {
   /// Shorter than the time limit of `etcdctl`, so that it shows why a learner is not promoted.
   private static final Duration CHANGE_MAX = Duration.ofSeconds(4);
+
+  private final ServedNode served;
+  private final MemberService service;
+  private final LeaderForwarder leader;
+  private final EtcdLink link;
+  private final KnownAttributes attributes;
+  private final EtcdIds ids;
+  private final String scheme;
+  private final int learnersMax;
+
+  /// @param scheme the scheme of the nodes' addresses, `http` or `https`
+  /// @param learnersMax as in [io.raftctl.server.etcd.EtcdSettings]
+  public ClusterMethods(
+      ServedNode served,
+      MemberService service,
+      LeaderForwarder leader,
+      EtcdLink link,
+      KnownAttributes attributes,
+      EtcdIds ids,
+      String scheme,
+      int learnersMax) {
+    this.served = served;
+    this.service = service;
+    this.leader = leader;
+    this.link = link;
+    this.attributes = attributes;
+    this.ids = ids;
+    this.scheme = scheme;
+    this.learnersMax = learnersMax;
+  }
 
   public List<RpcMethod<?, ?>> all() {
     return List.of(
@@ -158,9 +177,10 @@ public record ClusterMethods(
                     switch (Blocking.await(
                         service.attempt(request, limit, caller.cancellation()))) {
                       case Answer.Done _ -> reply.complete(encode.apply(request));
-                      case Answer.Denied _ -> throw new RequestException(Refusal.MEMBERS_NOT_READY);
+                      case Answer.Denied _ ->
+                          throw new RequestException(EtcdError.MEMBERS_NOT_READY);
                       case Answer.Unavailable _ when !request.promote().isEmpty() ->
-                          throw new RequestException(Refusal.LEARNER_NOT_READY);
+                          throw new RequestException(EtcdError.LEARNER_NOT_READY);
                       case Answer other -> failed.accept(other);
                     }
                   } catch (RequestException problem) {
@@ -175,7 +195,7 @@ public record ClusterMethods(
     if (problem.refusal() != null) {
       return problem;
     }
-    Refusal error = Refusal.MEMBERS_NOT_READY;
+    EtcdError error = EtcdError.MEMBERS_NOT_READY;
     return new RequestException(
         problem.code() == ErrorCode.DENIED ? error.problem() : error.problem(problem.message()));
   }
@@ -190,7 +210,7 @@ public record ClusterMethods(
       return move;
     } catch (RequestException refusal) {
       throw new RequestException(
-          Refusal.MEMBER_RUNS.problem(
+          EtcdError.MEMBER_RUNS.problem(
               refusal.message() + "; stop it, update it, and start it with the new URL"));
     }
   }

@@ -1,8 +1,8 @@
 package io.raftctl.server.etcd.members;
 
 import io.raftctl.api.Address;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.NewNodeId;
-import io.raftctl.api.Refusal;
 import io.raftctl.raft.NodeId;
 import io.raftctl.raft.members.Configuration;
 import io.raftctl.server.etcd.EtcdIds;
@@ -31,7 +31,7 @@ final class MemberChange {
   MemberRequest add(NodeId node, List<String> urls, boolean learner, int learnersMax) {
     if (learner
         && members.learners().stream().filter(members::staysLearner).count() >= learnersMax) {
-      throw new RequestException(Refusal.TOO_MANY_LEARNERS);
+      throw new RequestException(EtcdError.TOO_MANY_LEARNERS);
     }
     return MemberRequest.of(
         Map.of(node.value(), freeAddress(urls).toString()), List.of(), List.of(), !learner);
@@ -60,7 +60,7 @@ final class MemberChange {
   MemberRequest promote(long id) {
     NodeId node = member(id);
     if (!members.learners().contains(node)) {
-      throw new RequestException(Refusal.NOT_A_LEARNER);
+      throw new RequestException(EtcdError.NOT_A_LEARNER);
     }
     return MemberRequest.of(Map.of(), List.of(node.value()), List.of(), false);
   }
@@ -73,13 +73,13 @@ final class MemberChange {
     return members.members().stream()
         .filter(node -> EtcdIds.ofMember(node) == id)
         .findFirst()
-        .orElseThrow(() -> new RequestException(Refusal.MEMBER_NOT_FOUND));
+        .orElseThrow(() -> new RequestException(EtcdError.MEMBER_NOT_FOUND));
   }
 
   private Address freeAddress(List<String> urls) {
     Address address = address(urls);
     if (addresses.values().stream().anyMatch(address::isSameAs)) {
-      throw new RequestException(Refusal.MEMBER_URLS_EXIST);
+      throw new RequestException(EtcdError.MEMBER_URLS_EXIST);
     }
     return address;
   }
@@ -94,6 +94,6 @@ final class MemberChange {
     } catch (IllegalArgumentException e) {
       // The error is the same as for a wrong scheme.
     }
-    throw new RequestException(Refusal.MEMBER_URLS_INVALID);
+    throw new RequestException(EtcdError.MEMBER_URLS_INVALID);
   }
 }

@@ -19,7 +19,7 @@ final class KeepAliveStream implements RequestStream<Long> {
   /// The requests without a reply on the stream, in their order.
   private final Deque<CompletableFuture<LeaseService.State>> pending = new ArrayDeque<>();
 
-  /// Whether the entrance may pass on the next request.
+  /// Whether the API may pass on the next request.
   private boolean isRequested = true;
 
   private boolean isClientDone;

@@ -2,18 +2,28 @@ package io.raftctl.service.store.lease;
 
 import io.raftctl.node.NodeStatus;
 import io.raftctl.service.Background;
-import io.raftctl.service.store.NodeStore;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Request;
 import java.time.Duration;
 
 /// Revokes leases whose time is over, and records the times of others, while this node leads.
-record LeaseExpiry(NodeStore store, LeaseTimes times, Background background) {
+final class LeaseExpiry {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   /// The outcome is known once the command is applied or this node no longer leads.
   private static final Duration NO_TIMEOUT = Duration.ofDays(1000);
+
+  private final NodeStore store;
+  private final LeaseTimes times;
+  private final Background background;
+
+  LeaseExpiry(NodeStore store, LeaseTimes times, Background background) {
+    this.store = store;
+    this.times = times;
+    this.background = background;
+  }
 
   /// Checks the leases regularly from now on.
   void start() {

@@ -9,8 +9,7 @@ import io.raftctl.service.LeaderForwarder;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
-import io.raftctl.service.store.LeaderLink;
-import io.raftctl.service.store.ReplicatedStore;
+import io.raftctl.service.store.local.ReplicatedStore;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;
 import io.raftctl.store.request.KeyRange;
@@ -28,13 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Renews and lists leases, and ends those whose time is over. The leader answers all requests,
 /// because it counts the time. Grants and revocations are writes
 /// ([io.raftctl.service.store.StoreService#execute]).
-public record LeaseService(
-    ReplicatedStore store,
-    LeaseTimes times,
-    Admission admission,
-    LeaderForwarder leader,
-    LeaderLink link,
-    Background background) {
+public final class LeaseService {
 
   /// A lease at a revision.
   ///
@@ -46,6 +39,28 @@ public record LeaseService(
 
   /// @param ids as in etcd, the lease that ends first comes first
   public record Listing(long revision, List<Long> ids) {}
+
+  private final ReplicatedStore store;
+  private final LeaseTimes times;
+  private final Admission admission;
+  private final LeaderForwarder leader;
+  private final LeaseLink link;
+  private final Background background;
+
+  public LeaseService(
+      ReplicatedStore store,
+      LeaseTimes times,
+      Admission admission,
+      LeaderForwarder leader,
+      LeaseLink link,
+      Background background) {
+    this.store = store;
+    this.times = times;
+    this.admission = admission;
+    this.leader = leader;
+    this.link = link;
+    this.background = background;
+  }
 
   /// Begins to end the leases whose time is over.
   public void start() {
@@ -115,7 +130,7 @@ public record LeaseService(
 
   /// A stream that renews the lease of each request.
   public RequestStream<Long> keepAlive(Caller caller, ReplyStream<State> client) {
-    caller.entrance().requireVoter(store.status());
+    caller.api().requireVoter(store.status());
     return new KeepAliveStream(id -> caller.renewing().step(now -> renew(now, id)), client);
   }
 

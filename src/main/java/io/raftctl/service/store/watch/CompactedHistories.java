@@ -1,7 +1,7 @@
 package io.raftctl.service.store.watch;
 
 import io.raftctl.service.Background;
-import io.raftctl.service.store.NodeStore;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.store.keyspace.KeySpace;
 import java.time.Duration;
 import java.util.Queue;

@@ -1,9 +1,9 @@
 package io.raftctl.service.store.watch;
 
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import io.raftctl.service.Caller;
+import io.raftctl.service.PermissionCheck;
 import io.raftctl.service.Permissions;
-import io.raftctl.service.Proof;
 import io.raftctl.service.RequestException;
 import io.raftctl.store.request.KeyRange;
 import java.util.Collection;
@@ -34,11 +34,11 @@ final class WatchAccess {
 
   /// The permissions for a new watch.
   ///
-  /// @throws RequestException with a [Refusal] if only this watch is refused
+  /// @throws RequestException with a [EtcdError] if only this watch is refused
   Permissions admit(KeyRange keys) {
-    Permissions now = caller.proof().permissions(Proof.Use.NEW);
+    Permissions now = caller.permissionCheck().permissions(PermissionCheck.Use.NEW);
     if (!now.readable().covers(keys)) {
-      throw new RequestException(Refusal.PERMISSION_DENIED);
+      throw new RequestException(EtcdError.PERMISSION_DENIED);
     }
     return now;
   }
@@ -69,7 +69,7 @@ final class WatchAccess {
 
   private Permissions current() {
     try {
-      return caller.proof().permissions(Proof.Use.RUNNING);
+      return caller.permissionCheck().permissions(PermissionCheck.Use.RUNNING);
     } catch (RequestException problem) {
       if (problem.refusal() == null) {
         throw problem;

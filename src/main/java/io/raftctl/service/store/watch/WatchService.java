@@ -5,7 +5,7 @@ import io.raftctl.service.Caller;
 import io.raftctl.service.ReplyStream;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Share;
-import io.raftctl.service.store.ReplicatedStore;
+import io.raftctl.service.store.local.ReplicatedStore;
 import io.raftctl.store.request.KeyRange;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -42,7 +42,7 @@ public final class WatchService {
 
   /// Opens a stream for any number of watches.
   public RequestStream<WatchRequest> open(Caller caller, ReplyStream<WatchReply> client) {
-    caller.entrance().requireVoter(store.status());
+    caller.api().requireVoter(store.status());
     WatchStream stream = new WatchStream(this, starts.get(), caller, client);
     streams.add(stream);
     return stream;

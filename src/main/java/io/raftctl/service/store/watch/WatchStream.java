@@ -1,8 +1,8 @@
 package io.raftctl.service.store.watch;
 
 import io.raftctl.api.ErrorCode;
+import io.raftctl.api.EtcdError;
 import io.raftctl.api.Problem;
-import io.raftctl.api.Refusal;
 import io.raftctl.service.Caller;
 import io.raftctl.service.Permissions;
 import io.raftctl.service.ReplyStream;
@@ -10,7 +10,7 @@ import io.raftctl.service.RequestException;
 import io.raftctl.service.RequestStream;
 import io.raftctl.service.budget.Budget.Hold;
 import io.raftctl.service.budget.Share;
-import io.raftctl.service.store.ReplicatedStore;
+import io.raftctl.service.store.local.ReplicatedStore;
 import io.raftctl.store.request.KeyChange;
 import io.raftctl.store.request.KeyRange;
 import io.raftctl.store.request.StoreException;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// The watches of one stream.
 ///
 /// One thread at a time answers requests and sends events ([#turn]). It stops while the client does
-/// not take more replies, so at most one burst of events waits beyond the buffer of the entrance.
+/// not take more replies, so at most one burst of events waits beyond the buffer of the API.
 final class WatchStream implements RequestStream<WatchRequest> {
   /// No more requests are taken from the connection while the waiting ones are larger than this.
   private static final long WAITING_BYTES_MAX = 32 << 10;
@@ -230,7 +230,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
       // After a refused login, jetcd retries the watch only if this stream has no error.
       end();
       // After a normal end, jetcd would tell its listener a second time that the watch is closed.
-      client.end(new RequestException(Refusal.WATCH_CANCELED));
+      client.end(new RequestException(EtcdError.WATCH_CANCELED));
     }
   }
 
@@ -306,7 +306,7 @@ final class WatchStream implements RequestStream<WatchRequest> {
         throw problem;
       }
       caller.denials().accept(problem);
-      wasLoginRefused = problem.refusal() == Refusal.INVALID_LOGIN;
+      wasLoginRefused = problem.refusal() == EtcdError.INVALID_LOGIN;
       refuse(problem.problem());
       return;
     }

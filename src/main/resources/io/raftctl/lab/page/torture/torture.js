@@ -72,7 +72,7 @@ function drawAnswers() {
     element(svg, 'path', {d: `M${left} ${y}H${right}`, class: 'grid'});
     text(svg, says, left - 0.5 * em, y + 0.35 * em, {'text-anchor': 'end'});
   };
-  text(svg, 'answers a second', left, rates - 0.6 * em);
+  text(svg, 'answers per second', left, rates - 0.6 * em);
   for (const value of [0, most]) grid(Math.round(value), rate(value));
   text(svg, 'latency: median (thick) and 99th percentile (thin)', left, latencies - 0.6 * em);
   for (let power = low; power <= high; power++)

@@ -33,15 +33,15 @@ class RefusedStartTest {
   }
 
   /// As with `--exec`.
-  private static LocalCluster.Preparation program(String command) {
+  private static ClusterPreparation program(String command) {
     return cluster -> new ClusterDirectory(cluster.directory()).writeProgram(command, "lines");
   }
 
-  private LocalCluster start(NodeProgram node, LocalCluster.Preparation preparation) {
+  private LocalCluster start(NodeProgram node, ClusterPreparation preparation) {
     return LocalCluster.start(plan("demo", false), registry, node, preparation);
   }
 
-  private void assertRefused(ClusterPlan plan, LocalCluster.Preparation preparation) {
+  private void assertRefused(ClusterPlan plan, ClusterPreparation preparation) {
     assertThatExceptionOfType(ClusterException.class)
         .isThrownBy(
             () -> LocalCluster.start(plan, registry, ShellNode.readyThenWaiting(), preparation))
@@ -66,7 +66,7 @@ class RefusedStartTest {
     assertRefused(plan("demo", false), program("no-such-program"));
 
     assertThat(directory.path()).isEmptyDirectory();
-    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    start(ShellNode.readyThenWaiting(), ClusterPreparation.NONE).close();
   }
 
   @Test
@@ -85,13 +85,13 @@ class RefusedStartTest {
     assertThat(directory.read()).contains(before);
     assertThat(registry.list()).containsExactly(before);
     assertThat(directory.choices()).isEqualTo(new ClusterDirectory.Choices("lines\ncat", false));
-    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    start(ShellNode.readyThenWaiting(), ClusterPreparation.NONE).close();
   }
 
   /// The earlier start has failed before its node had data.
   @Test
   void restoredDataIsDeleted() throws Exception {
-    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    start(ShellNode.readyThenWaiting(), ClusterPreparation.NONE).close();
     assertThat(directory.ids()).isEmpty();
 
     assertRefused(
@@ -107,7 +107,7 @@ class RefusedStartTest {
 
   @Test
   void earlierDataStay() throws Exception {
-    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    start(ShellNode.readyThenWaiting(), ClusterPreparation.NONE).close();
     Path data = Files.createDirectory(directory.data("1"));
 
     assertRefused(plan("demo", false), program("no-such-program"));
@@ -118,7 +118,7 @@ class RefusedStartTest {
   /// The trial of a program detects only that it is missing.
   @Test
   void programThatNoNodeCanUseIsNotRemembered() throws Exception {
-    start(ShellNode.readyThenWaiting(), LocalCluster.Preparation.NONE).close();
+    start(ShellNode.readyThenWaiting(), ClusterPreparation.NONE).close();
     ShellNode broken = new ShellNode("echo 'the program ended'; exit 6");
 
     assertThatExceptionOfType(ClusterException.class)

@@ -146,7 +146,7 @@ class PageAndExplainTest {
   void pageAndExplainSayTheSame(List<String> command) throws IOException {
     Path page = folder.resolve("page.html");
     List<String> words = new ArrayList<>(command);
-    words.addAll(List.of("--page", page.toString()));
+    words.addAll(List.of("--report", page.toString()));
     assertThat(new Shell(Map.of()).run(words.toArray(String[]::new)).code())
         .isEqualTo(ExitCode.DONE);
     List<Event> events = RecordedPage.events(Files.readString(page));

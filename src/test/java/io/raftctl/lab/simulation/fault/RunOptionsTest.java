@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RunOptionsTest {
   @Test
   void textIsParsedBack() {
-    for (String words : new String[] {"all", "none", "partition,bit-rot", "clock-jump"}) {
+    for (String words : new String[] {"all", "none", "partition,bit-rot", "clock"}) {
       assertThat(new RunOptions(3, RunOptions.faults(words)).words())
           .isEqualTo(" --nodes 3 --nemesis " + words);
     }
@@ -25,7 +25,7 @@ class RunOptionsTest {
     assertThatThrownBy(() -> RunOptions.faults("partition,fire"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("'fire' is not a nemesis; choose from partition, flapping-leader, ")
-        .hasMessageEndingWith(", bit-rot, all and none");
+        .hasMessageEndingWith(", disk, all and none");
     assertThatThrownBy(() -> RunOptions.faults(""))
         .hasMessageStartingWith("'' is not a nemesis; choose from ");
     assertThatThrownBy(() -> RunOptions.faults("none,partition"))
@@ -40,10 +40,9 @@ class RunOptionsTest {
       ActiveFaults faults =
           new ActiveFaults(new RunOptions(0, RunOptions.faults("all")), new SplittableRandom(seed));
       lost |= faults.has(NamedFault.LOST_DISK, false);
-      churn |= faults.has(NamedFault.MEMBERSHIP_CHURN, false);
+      churn |= faults.has(NamedFault.MEMBERSHIP, false);
       assertThat(
-              faults.has(NamedFault.LOST_DISK, false)
-                  && faults.has(NamedFault.MEMBERSHIP_CHURN, false))
+              faults.has(NamedFault.LOST_DISK, false) && faults.has(NamedFault.MEMBERSHIP, false))
           .isFalse();
     }
     assertThat(lost && churn).isTrue();

@@ -13,6 +13,7 @@ import io.raftctl.lab.cluster.LocalCluster;
 import io.raftctl.lab.cluster.NodeProcess;
 import io.raftctl.lab.cluster.ShellNode;
 import io.raftctl.lab.cluster.directory.ClusterDirectory;
+import io.raftctl.lab.cluster.directory.ClusterPreparation;
 import io.raftctl.lab.cluster.directory.ClusterRegistry;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -45,7 +46,7 @@ class ProcessNemesisTest {
         new ClusterPlan(
             "demo", directory(), OptionalInt.empty(), OptionalInt.empty(), false, false);
     ClusterRegistry registry = new ClusterRegistry(folder.resolve("state"));
-    return LocalCluster.start(plan, registry, program, LocalCluster.Preparation.NONE);
+    return LocalCluster.start(plan, registry, program, ClusterPreparation.NONE);
   }
 
   private ClusterDirectory directory() {

@@ -25,7 +25,7 @@ class RequestNemesisTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RequestNemesis.choose(words, true))
         .withMessageContaining("it needs processes on this machine")
-        .withMessageEndingWith("choose from partition, disk, clock");
+        .withMessageEndingWith("choose from partition, disk, clock, slow-disk, full-disk");
   }
 
   @ParameterizedTest

@@ -7,7 +7,7 @@ import io.raftctl.node.Answer;
 import io.raftctl.node.NodeStatus;
 import io.raftctl.raft.NodeId;
 import io.raftctl.service.Background;
-import io.raftctl.service.store.NodeStore;
+import io.raftctl.service.store.local.NodeStore;
 import io.raftctl.statemachine.Reply;
 import io.raftctl.store.keyspace.KeySpace;
 import io.raftctl.store.request.Bytes;

@@ -1,0 +1,147 @@
+package io.raftctl.cli.testraft;
+
+import io.raftctl.api.ExitCode;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.cli.child.ChildCommand;
+import io.raftctl.cli.command.Options;
+import io.raftctl.cli.command.Subcommand;
+import io.raftctl.cli.page.PageFile;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.cli.terminal.TextInput;
+import io.raftctl.lab.Named;
+import io.raftctl.lab.testraft.Trial;
+import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.network.Processes;
+import io.raftctl.lab.testraft.wire.FieldNames;
+import io.raftctl.system.UserProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// `test-raft`: tests a Raft that the user has written.
+public final class TestRaftCommand extends Subcommand {
+  private static final int NODES = 5;
+
+  private final ChildCommand command =
+      new ChildCommand(syntax, 0, "The program that is one node, after --.");
+  private final OptionSpec stage =
+      choice("--stage", "STAGE", Stage.values(), "Run only this stage.");
+  private final OptionSpec nodes =
+      syntax.parsed(
+          "-n,--nodes",
+          "N",
+          "Number of nodes, from 1 to 9 (default: " + NODES + ").",
+          text ->
+              (int) Options.wholeNumber(text, 1, 9, "'" + text + "' is not a number from 1 to 9"));
+  private final OptionSpec durable =
+      syntax.flag(
+          "--durable", "The program keeps its state in RAFTCTL_DATA_DIR, so restart nodes too.");
+  private final OptionSpec names =
+      syntax.file(
+          "--names", "FILE", "Your own field names, in lines like 'prevLogIndex = before'.");
+  private final OptionSpec seed =
+      syntax.longInteger("--seed", "S", "Random seed of the faults (default: a new one).");
+  private final OptionSpec data =
+      syntax.dataDirectory(
+          "--data", "Create the run's folder here (default: the temporary directory).");
+  private final OptionSpec page = syntax.report("Write the run as an HTML report.");
+  private final OptionSpec open = syntax.flag("--open", "Open the HTML report in a browser.");
+  private final OptionSpec starter =
+      choice("--new", "LANGUAGE", Starter.values(), "Write a starter file: python, java or go.");
+
+  private OptionSpec choice(String name, String label, Named[] all, String help) {
+    List<String> words = Named.words(all);
+    String[] array = words.toArray(String[]::new);
+    return syntax.parsed(
+        name, label, words, help, word -> all[words.indexOf(Options.oneOf(word, array))]);
+  }
+
+  @Override
+  protected String help() {
+    return """
+    Test your own Raft, and name the rule that it breaks.
+
+    The program reads and prints JSON lines, in the protocol of Maelstrom's workload lin-kv.
+    The stages are election, replication, partitions, unreliable and restarts.
+    docs/learn/your-raft.md walks through them.
+
+    Exit codes: 1 a rule is broken; 3 the nodes did not start; 4 a stage did not reach
+    all its situations.
+
+    Examples:
+      raftctl test-raft --new python
+      raftctl test-raft --stage election -- python3 my_raft.py
+    """;
+  }
+
+  @Override
+  public ExitCode run(Report report) throws IOException, InterruptedException {
+    List<String> words = command.words();
+    Starter language = starter.getValue();
+    if (words.isEmpty() == (language == null)) {
+      return report.misused(
+          "test-raft needs either a program or --new",
+          "for example: raftctl test-raft -- python3 my_raft.py");
+    }
+    if (stage.getValue() == Stage.RESTARTS && !Options.isSet(durable)) {
+      return report.misused(
+          "--stage restarts needs --durable",
+          "add it if the program keeps its state in RAFTCTL_DATA_DIR");
+    }
+    return language == null ? test(words, report) : language.write(report);
+  }
+
+  private ExitCode test(List<String> words, Report report)
+      throws IOException, InterruptedException {
+    Path directory = report.console().directory();
+    FieldNames fields = fieldNames(report);
+    PageFile file = PageFile.of(directory, page);
+    Path folder = newFolder(directory);
+    long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
+    Stage only = stage.getValue();
+    TrialReport output;
+    try (Processes processes = new Processes(new UserProgram(words, Map.of(), directory), folder)) {
+      Trial trial =
+          new Trial(new Network(Options.valueOr(nodes, NODES), processes, fields), chosen);
+      output = new TrialReport(report, trial, folder);
+      trial.run(
+          only == null ? List.of(Stage.values()) : List.of(only), Options.isSet(durable), output);
+    } finally {
+      report.console().showProgress("");
+    }
+    return report.finish(output.print(), () -> writeFiles(output, file));
+  }
+
+  private void writeFiles(TrialReport output, @Nullable PageFile given) throws IOException {
+    output.writeMessages();
+    if (given != null || Options.isSet(open)) {
+      PageFile file = given == null ? PageFile.at(output.folder().resolve("run.html")) : given;
+      file.writeHtml(output.html());
+      if (Options.isSet(open)) {
+        file.open(output.report().console());
+      }
+    }
+  }
+
+  private FieldNames fieldNames(Report report) {
+    String file = Options.valueOr(names, "");
+    String text = file.isEmpty() ? "" : TextInput.ofOption("--names", file, report.console());
+    return Options.parse(file, text, FieldNames::new);
+  }
+
+  /// Each run gets a new folder, because a node must not find the state of an earlier run.
+  private Path newFolder(Path directory) {
+    Path parent = directory.resolve(Options.valueOr(data, System.getProperty("java.io.tmpdir")));
+    try {
+      return Files.createTempDirectory(Files.createDirectories(parent), "raftctl-test-raft-");
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot make a folder in " + parent, e);
+    }
+  }
+}

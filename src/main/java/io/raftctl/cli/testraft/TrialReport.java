@@ -1,0 +1,208 @@
+package io.raftctl.cli.testraft;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.api.ExitCode;
+import io.raftctl.api.JsonData;
+import io.raftctl.cli.terminal.Report;
+import io.raftctl.lab.page.ClusterPage;
+import io.raftctl.lab.testraft.Trial;
+import io.raftctl.lab.testraft.TrialEvents;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Step;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/// Prints a run of `test-raft` as text or as one JSON object, and writes its files.
+final class TrialReport implements Trial.Listener {
+  private static final String LABEL = "%-12s ";
+
+  /// A piece of text that ends at a blank, and fits 80 columns beside a label unless it is one
+  /// word.
+  private static final Pattern ROW = Pattern.compile("\\S.{0,66}(?= |$)|\\S+");
+
+  private final Report report;
+  private final Trial trial;
+  private final Path folder;
+
+  TrialReport(Report report, Trial trial, Path folder) {
+    this.report = report;
+    this.trial = trial;
+    this.folder = folder;
+  }
+
+  Report report() {
+    return report;
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  @Override
+  public void recognized() {
+    var all =
+        types().entrySet().stream().map(entry -> entry.getKey() + " (" + entry.getValue() + ")");
+    say("recognized", types().isEmpty() ? "no messages of Raft" : String.join(", ", all.toList()));
+    if (trial.cluster().isMeasured()) {
+      String timeout = "election timeout about " + trial.cluster().timeoutMicros() / 1_000 + " ms";
+      say("measured", timeout + ", heartbeat " + trial.cluster().heartbeatMicros() / 1_000 + " ms");
+    }
+  }
+
+  private JsonObject types() {
+    JsonObject types = new JsonObject();
+    trial
+        .network()
+        .dialect()
+        .types()
+        .forEach((kind, type) -> types.put(kind.title(), Packet.excerpt(type)));
+    return types;
+  }
+
+  @Override
+  public void begins(Trial.Stage stage, String situation) {
+    report.console().showProgress(LABEL.formatted(stage.word()) + situation + " ...");
+  }
+
+  @Override
+  public void ended(Trial.Outcome outcome) {
+    String name = outcome.stage().word();
+    String count =
+        outcome.reached().size() + " of " + (outcome.reached().size() + outcome.missed().size());
+    if (outcome.result() == Trial.Result.FAIL) {
+      say(name, "fail during " + trial.situation());
+    } else if (outcome.result() != Trial.Result.SKIPPED) {
+      say(
+          name,
+          "%s: %s situations in %.0f s"
+              .formatted(outcome.result().word(), count, outcome.micros() / 1e6));
+    } else if (trial.finding() == null) {
+      say(name, "skipped: it needs --durable");
+    }
+    Map<String, String> byReason = new LinkedHashMap<>();
+    outcome
+        .missed()
+        .forEach((title, reason) -> byReason.merge(reason, title, (a, b) -> a + "; " + b));
+    byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
+  }
+
+  /// Prints the verdict, and returns its exit code.
+  ExitCode print() {
+    if (report.json()) {
+      report.line(json());
+    }
+    Finding finding = trial.finding();
+    if (finding != null && finding.rule() == Requirement.PROTOCOL) {
+      Path log = folder.resolve(finding.node() + ".log");
+      report.warn(finding.rule().word(), finding.getMessage() + " (see " + log + ")");
+      return trial.hasStarted() ? ExitCode.NEGATIVE : ExitCode.UNAVAILABLE;
+    }
+    say("", "");
+    facts().forEach(fact -> say(fact.getFirst(), fact.getLast()));
+    say("seed", trial.seed() + " (--seed repeats the faults)");
+    say("logs", folder.toString());
+    return switch (trial.verdict()) {
+      case PASS -> ExitCode.DONE;
+      case FAIL -> ExitCode.NEGATIVE;
+      case UNDECIDED, SKIPPED -> ExitCode.INDETERMINATE;
+    };
+  }
+
+  /// The verdict as pairs of a label and a text.
+  private List<List<String>> facts() {
+    List<List<String>> facts = new ArrayList<>();
+    Finding finding = trial.finding();
+    if (finding == null) {
+      facts.add(List.of(trial.verdict().word(), "No rule was broken in the situations reached."));
+      String advice = "; give your names of these fields with --names";
+      trial.unchecked().forEach(rule -> facts.add(List.of("not checked", rule + advice)));
+      return facts;
+    }
+    Requirement.Teaching rule = finding.rule().teaching().orElse(null);
+    boolean isPeriod = rule != null && rule.isAboutProgress();
+    long micros =
+        isPeriod
+            ? trial.outcomes().stream().mapToLong(Trial.Outcome::micros).sum()
+            : trial.findingMicros();
+    String when = (isPeriod ? "By " : "At ") + Step.seconds(micros);
+    facts.add(List.of("fail", when + ", " + finding.getMessage() + "."));
+    if (rule != null) {
+      facts.add(
+          List.of("rule", finding.rule().word() + " (" + rule.section() + "): " + rule.text()));
+      facts.add(List.of("at risk", rule.property()));
+      finding
+          .proof()
+          .forEach(step -> facts.add(List.of("  " + Step.seconds(step.micros()), "" + step)));
+      facts.add(List.of("lesson", "raftctl learn " + rule.lesson()));
+    }
+    return facts;
+  }
+
+  private JsonObject json() {
+    JsonData json = JsonData.of("verdict", trial.verdict().word());
+    json.put("stages", trial.outcomes().stream().map(TrialReport::json).toList());
+    Finding finding = trial.finding();
+    if (finding != null) {
+      json.and("rule", finding.rule().word())
+          .and("node", finding.node())
+          .and("message", finding.getMessage());
+      json.and("atMicros", trial.findingMicros()).and("situation", trial.situation());
+      json.put("proof", finding.proof().stream().map(TrialReport::line).toList());
+      finding
+          .rule()
+          .teaching()
+          .ifPresent(rule -> json.and("section", rule.section()).and("lesson", rule.lesson()));
+    }
+    json.and("recognized", types()).and("unchecked", trial.unchecked());
+    return json.and("seed", trial.seed()).and("logs", folder.toString());
+  }
+
+  private static JsonObject json(Trial.Outcome stage) {
+    return JsonData.of("name", stage.stage().word())
+        .and("verdict", stage.result().word())
+        .and("reached", stage.reached())
+        .and("missed", stage.missed());
+  }
+
+  /// The page of the run, which opens at the broken rule.
+  String html() {
+    ClusterPage page = new ClusterPage();
+    trial.network().steps().forEach(new TrialEvents(trial.network(), page::add)::add);
+    JsonData data = JsonData.of("title", "test-raft, seed " + trial.seed()).and("facts", facts());
+    return page.htmlWithVerdict(data.and("stop", trial.findingMicros()));
+  }
+
+  /// Writes all steps. A message stands there as its node has printed it, and again when it
+  /// arrives.
+  void writeMessages() throws IOException {
+    try (Writer file = Files.newBufferedWriter(folder.resolve("messages.log"))) {
+      for (Step step : trial.network().steps()) {
+        String text = step instanceof Packet packet ? "sent " + packet.line() : step.toString();
+        file.write(Step.seconds(step.micros()) + " " + text + "\n");
+      }
+    }
+  }
+
+  private static String line(Step step) {
+    return Step.seconds(step.micros()) + " " + step;
+  }
+
+  private void say(String label, String text) {
+    if (!report.json()) {
+      List<String> rows = ROW.matcher(text).results().map(MatchResult::group).toList();
+      String lines = LABEL.formatted(label) + String.join("\n" + LABEL.formatted(""), rows);
+      report.console().showProgress("");
+      report.console().out().append(lines.stripTrailing()).append('\n').flush();
+    }
+  }
+}

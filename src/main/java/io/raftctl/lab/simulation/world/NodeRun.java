@@ -1,0 +1,563 @@
+package io.raftctl.lab.simulation.world;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.NodeLog;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.NodeConfig;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.coverage.TurnCoverage;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.invariants.NodeInvariants;
+import io.raftctl.lab.simulation.invariants.ObservedStore;
+import io.raftctl.lab.simulation.invariants.TurnWork;
+import io.raftctl.lab.simulation.world.SimulatedNetwork.Packet;
+import io.raftctl.node.Answer;
+import io.raftctl.node.Applier;
+import io.raftctl.node.AsyncApplier;
+import io.raftctl.node.InlineApplier;
+import io.raftctl.node.Node;
+import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.node.PendingRequests;
+import io.raftctl.node.reply.ReplyGate;
+import io.raftctl.node.snapshot.NodeStorage;
+import io.raftctl.node.snapshot.Snapshots;
+import io.raftctl.node.space.MemoryGuard;
+import io.raftctl.node.time.LeaseClock;
+import io.raftctl.node.time.PeerDistances;
+import io.raftctl.node.time.Ticks;
+import io.raftctl.raft.EntryId;
+import io.raftctl.raft.HardState;
+import io.raftctl.raft.Input;
+import io.raftctl.raft.Message;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import io.raftctl.raft.RaftConfig;
+import io.raftctl.raft.Rules;
+import io.raftctl.raft.Snapshot;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.role.NodeRole;
+import io.raftctl.statemachine.session.SessionMachine;
+import io.raftctl.statemachine.session.SessionTable;
+import io.raftctl.storage.LogStore;
+import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotStore;
+import io.raftctl.transport.MemberAddresses;
+import io.raftctl.transport.RoundTrips;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.random.RandomGenerator.SplittableGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// A simulated node from one start to its next crash: the production code of loop and storage, and
+/// substitutes for its threads.
+public final class NodeRun implements AutoCloseable {
+  private static final int INTRODUCTION_TICKS = 50;
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final SimulatedNode node;
+  private final NodeId id;
+  private final World world;
+
+  /// Draws durations.
+  private final RandomGenerator random;
+
+  private final PendingRequests pending;
+  private final List<Input> inbox = new ArrayList<>();
+  private final ObservedStore store;
+  private final NodeStorage storage;
+  final NodeLoop loop;
+
+  final ObservedNode served;
+  private final SimulatedServices services;
+
+  private final NodeInvariants invariants;
+  private final TurnCoverage turnCoverage;
+  private final TurnWork work;
+
+  /// The addresses of the members in `followed`, the configuration after the last turn.
+  private final SortedMap<NodeId, Address> memberAddresses = new TreeMap<>();
+
+  private Configuration followed;
+
+  /// The snapshots that were compared with those of the other nodes.
+  private List<Snapshot> held = List.of();
+
+  /// The addresses that other nodes have sent to this one.
+  private final SortedMap<NodeId, Address> reportedAddresses = new TreeMap<>();
+
+  private final RoundTrips roundTrips = new RoundTrips();
+  private final PeerDistances distances;
+  private final LeaseClock leaseClock;
+  private final Ticks ticks;
+
+  /// The time of the next wake-up for a tick, if no input comes before.
+  private long wakeMicros = NEVER;
+
+  /// Grows when a pause delays an action, and when the node loads a snapshot.
+  private long disturbances;
+
+  private boolean turnPlanned;
+  private boolean stepPlanned;
+  private BooleanSupplier step = () -> false;
+  private long syncWanted;
+  private boolean syncing;
+
+  /// The node's background tasks, in two queues. Those of a queue run one after another.
+  private final Deque<Runnable> saving = new ArrayDeque<>();
+
+  private final Deque<Runnable> moving = new ArrayDeque<>();
+
+  /// The actions that wait for the end of a pause, in their order.
+  private final Deque<Runnable> delayed = new ArrayDeque<>();
+
+  /// @param ofCore the random numbers of the core
+  NodeRun(SimulatedNode node, SplittableGenerator ofCore) {
+    this.node = node;
+    this.id = node.id();
+    this.world = node.world();
+    this.random = node.random();
+    served = new ObservedNode(node, this);
+    pending = served.pending();
+    RaftConfig config = config();
+    LogStore log = world.injectedBug().store(node.openLog());
+    EntryId saved = world.safety().disk(id).base();
+    store = new ObservedStore(id, log, world.safety().disk(id), world.safety());
+    node.recovered(store.hardState());
+    SnapshotStore snapshotStore = node.openSnapshots();
+    storage = new NodeStorage(store, snapshotStore, world.config().core().snapshotBytes());
+    SessionTable sessions = new SessionTable(world.config().core().sessions());
+    work = new TurnWork(id, config.limits().messageBytesMax());
+    ObservedMachine observed = new ObservedMachine(node, work);
+    SessionMachine machine = new SessionMachine(observed, sessions);
+    machine.replyRule((at, run) -> observed.passed(at, run.get()));
+    NodeStorage.Recovered applied = storage.recover(machine);
+    world.safety().recovered(id, applied.last(), saved);
+    HardState hardState = world.injectedBug().recovered(store.hardState());
+    Rules rules = world.injectedBug().rules(id);
+    Raft raft =
+        new Raft(config, hardState, store, storage.held(), applied.members(), ofCore, rules);
+    boolean isExternal = world.config().core().appliesAsync();
+    Applier applier =
+        isExternal
+            ? asyncApplier(machine, applied, observed)
+            : new InlineApplier(machine, pending, applied);
+    turnCoverage = new TurnCoverage(world.coverage());
+    invariants = new NodeInvariants(raft, store, config.limits());
+    NodeLog notes = line -> world.note(id, id + ": " + line);
+    Snapshots.Environment threads =
+        new Snapshots.Environment(
+            action -> inBackground(saving, action),
+            action -> inBackground(moving, action),
+            this::send,
+            this::arrive,
+            notes);
+    Snapshots snapshots = new Snapshots(id, storage, machine, threads);
+    MemoryGuard memory =
+        new MemoryGuard(
+            node::memoryPermille,
+            () -> 0,
+            command -> world.keepsHistory() && observed.frees(command));
+    loop = new NodeLoop(raft, store, this::sync, this::send, pending, applier, snapshots, memory);
+    long begun = node.clock().micros() - random.nextLong(node.tickMicros());
+    ticks = new Ticks(1_000 * node.tickMicros(), 1_000 * begun);
+    leaseClock = new LeaseClock(node.clock(), 1_000 * node.tickMicros());
+    distances = new PeerDistances(config, Duration.ofNanos(1_000 * node.tickMicros()), notes);
+    followed = raft.members();
+    memberAddresses.putAll(MemberAddresses.of(followed, settings()));
+    // Lease reads are answered without CheckQuorum too, so that a run shows their harm.
+    Duration tick = Duration.ofNanos(1_000 * NodeConfig.TICK_MICROS);
+    served.begin(
+        new Node.Parts(
+            loop,
+            machine,
+            observed,
+            store,
+            tick,
+            true,
+            this::offer,
+            this::arrive,
+            () -> Duration.ZERO),
+        NodeStatus.of(loop, null));
+    services = new SimulatedServices(node, this, isExternal ? null : observed.keys());
+  }
+
+  public boolean hasInput() {
+    return !inbox.isEmpty();
+  }
+
+  public SimulatedServices services() {
+    return services;
+  }
+
+  public RoundTrips roundTrips() {
+    return roundTrips;
+  }
+
+  public long disturbances() {
+    return disturbances;
+  }
+
+  void countDisturbance() {
+    disturbances++;
+  }
+
+  private RaftConfig config() {
+    int electionTicks = world.config().core().electionTicks();
+    return new RaftConfig(
+        id,
+        node.incarnation(),
+        world.voters().contains(id) ? world.voters() : List.of(),
+        electionTicks,
+        1 + electionTicks / 8,
+        world.config().core().features(),
+        world.config().core().limits(),
+        node.formats(),
+        null);
+  }
+
+  private SortedMap<NodeId, Address> settings() {
+    return world.voters().contains(id) ? world.settings() : new TreeMap<>();
+  }
+
+  SortedMap<NodeId, Address> memberAddresses() {
+    return memberAddresses;
+  }
+
+  private void send(List<Message> messages) {
+    turnCoverage.sends(messages);
+    if (node.running()) { // The node is not running yet during its start.
+      node.disk().sent(loop.raft(), messages);
+    }
+    for (Message message : messages) {
+      Address address = addressOf(message.to());
+      if (address != null) {
+        world.send(node, message, address);
+      }
+    }
+  }
+
+  /// The address for messages to `receiver`: the one in the configuration, or the one that the
+  /// receiver has sent if the configuration has none or no node answers there any more.
+  private @Nullable Address addressOf(NodeId receiver) {
+    Address placed = memberAddresses.get(receiver);
+    boolean answered =
+        placed != null && (!world.config().has(FaultConfig.MOVES) || world.at(placed) != null);
+    return answered ? placed : reportedAddresses.get(receiver);
+  }
+
+  /// Receives a message, which contains the address of its sender.
+  public void arrive(Packet packet) {
+    reportedAddresses.put(packet.message().from(), packet.sender());
+    if (packet.message() instanceof Message.TermReply reply) {
+      reply
+          .addresses()
+          .forEach((node, at) -> reportedAddresses.putIfAbsent(node, Address.parse(at)));
+    }
+    arrive(new Input.Received(packet.message(), packet.incarnation(), packet.formats()));
+  }
+
+  private Applier asyncApplier(
+      SessionMachine machine, NodeStorage.Recovered applied, ObservedMachine observed) {
+    long ticksMax = 10L * world.config().core().electionTicks();
+    ReplyGate replies = new ReplyGate(ticksMax, observed::discardState);
+    AsyncApplier applier =
+        new AsyncApplier(
+            machine,
+            store,
+            pending,
+            applied,
+            this::planStep,
+            this::planTurn,
+            this::arrive,
+            replies);
+    machine.replyRule((at, run) -> observed.passed(at, replies.reply(at, run)));
+    step = applier::step;
+    return applier;
+  }
+
+  /// Plans the next step of the state machine, which is slower than the loop.
+  private void planStep() {
+    if (!stepPlanned) {
+      stepPlanned = true;
+      plan(
+          20 + random.nextLong(500),
+          () -> {
+            stepPlanned = false;
+            if (step.getAsBoolean()) {
+              planStep();
+            }
+          });
+    }
+  }
+
+  /// Runs an action like a separate thread: in order, and slower than the loop.
+  private void inBackground(Deque<Runnable> queue, Runnable action) {
+    queue.add(action);
+    if (queue.size() == 1) {
+      planNext(queue);
+    }
+  }
+
+  private void planNext(Deque<Runnable> queue) {
+    planOnDisk(
+        50 + random.nextLong(world.syncMicrosMax()),
+        () -> {
+          queue.getFirst().run();
+          queue.removeFirst();
+          if (!queue.isEmpty()) {
+            planNext(queue);
+          }
+        });
+  }
+
+  /// Records whether a client is refused.
+  Consumer<Answer> watched(Consumer<? super Answer> done) {
+    return outcome -> {
+      if (outcome instanceof Answer.NotApplied) {
+        turnCoverage.refuses();
+      }
+      done.accept(outcome);
+    };
+  }
+
+  /// Adds an input. A turn follows soon, and handles all inputs that have arrived by then.
+  void arrive(Input input) {
+    inbox.add(input);
+    planTurn();
+  }
+
+  private boolean offer(Input input) {
+    arrive(input);
+    return true;
+  }
+
+  private void planTurn() {
+    if (!turnPlanned) {
+      turnPlanned = true;
+      plan(20 + random.nextLong(200), this::turn);
+    }
+  }
+
+  private void turn() {
+    turnPlanned = false;
+    Raft raft = loop.raft();
+    List<Input> inputs = new ArrayList<>();
+    long nanos = node.clock().nanos();
+    inputs.add(leaseClock.at(nanos));
+    distances.merge(roundTrips.shortest(), nanos, inputs);
+    ticks.merge(inbox, raft.ticksToSpare(), nanos, inputs);
+    inbox.clear();
+    final long term = raft.term();
+    final long commit = raft.commitIndex();
+    final NodeRole role = raft.role();
+    store.turnBegins(commit);
+    world.safety().turnBegins(raft);
+    turnCoverage.begins(raft, inputs);
+    work.turnBegins();
+    boolean more;
+    try {
+      more = loop.turn(inputs);
+    } catch (SimulatedDisk.SimulatedCrash e) {
+      world.safety().turnEnded(raft, commit, term); // Its effects before the crash remain.
+      throw e;
+    }
+    work.turnEnded();
+    world.cancelledWrites().turnEnded(raft, loop.appended());
+    world.safety().turnEnded(raft, commit, term);
+    turnCoverage.ends(raft);
+    world.turned(raft);
+    if (raft.commitIndex() > commit) {
+      world.trace().show(id.value(), this::progress);
+    }
+    invariants.check();
+    if (!storage.held().equals(held)) {
+      held = storage.held();
+      held.forEach(snapshot -> world.safety().holds(id, snapshot));
+    }
+    if (!raft.members().equals(followed)) {
+      followed = raft.members();
+      memberAddresses.clear();
+      memberAddresses.putAll(MemberAddresses.of(followed, settings()));
+    }
+    node.turned(loop);
+    // A scenario about consensus must show no reads that nobody has sent.
+    served.turned(NodeStatus.of(loop, null), world.isStoreUsed());
+    node.saveAccess(served.hasCaughtUpOnce() ? served.access() : node.accessCopy());
+    if (raft.term() != term || raft.role() != role) {
+      world.note(id, id + " is " + raft.role() + " of term " + raft.term());
+    }
+    if (more) {
+      planTurn();
+    }
+    planWaking();
+  }
+
+  private String progress() {
+    Raft raft = loop.raft();
+    return "has committed up to " + raft.commitIndex() + ", and holds entries up to " + raft.last();
+  }
+
+  /// Plans the wake-up for the tick on which something falls due. Called again when this time
+  /// changes.
+  void planWaking() {
+    long wait = Math.max(0, microsToWaking());
+    long at = world.nowMicros() + wait;
+    if (at < wakeMicros) {
+      wakeMicros = at;
+      plan(wait, () -> wake(at));
+    }
+  }
+
+  private void wake(long planned) {
+    if (planned != wakeMicros) {
+      return; // The wake-up was moved to an earlier time.
+    }
+    wakeMicros = NEVER;
+    if (turnPlanned) {
+      return;
+    }
+    if (microsToWaking() <= 0) {
+      turn();
+    } else {
+      planWaking();
+    }
+  }
+
+  private long microsToWaking() {
+    long nanos = ticks.nanosTo(loop.raft().ticksToSpare(), node.clock().nanos());
+    return Math.ceilDiv(nanos, 1_000);
+  }
+
+  /// Turns that end during a sync share the next sync, as on real disks.
+  private void sync(long turn) {
+    syncWanted = turn;
+    if (!syncing) {
+      syncing = true;
+
+      planOnDisk(50 + random.nextLong(world.syncMicrosMax()), () -> endSync(turn));
+    }
+  }
+
+  private void endSync(long turn) {
+    store.sync();
+    syncing = false;
+    arrive(new Input.Synced(turn));
+    if (syncWanted > turn) {
+      sync(syncWanted);
+    }
+  }
+
+  /// Plans an action of this node. It is delayed while the node is paused, and dropped if the node
+  /// has crashed.
+  public void plan(long delayMicros, Runnable action) {
+    world.after(delayMicros, () -> runUnlessPaused(action));
+  }
+
+  /// The same for an action that also waits for a hanging disk.
+  private void planOnDisk(long delayMicros, Runnable action) {
+    plan(
+        delayMicros,
+        () -> {
+          long hanging = node.disk().hangsForMicros();
+          if (hanging > 0) {
+            planOnDisk(hanging, action);
+          } else {
+            action.run();
+          }
+        });
+  }
+
+  private void runUnlessPaused(Runnable action) {
+    if (!node.isCurrent(this)) {
+      return;
+    }
+    long paused = node.pausedUntilMicros() - world.nowMicros();
+    if (paused > 0) {
+      disturbances++;
+      delay(paused, action);
+      return;
+    }
+    try {
+      action.run();
+    } catch (SimulatedDisk.SimulatedCrash e) {
+      world.coverage().reach(Mark.CRASHED_IN_OPERATION);
+      node.crash();
+    } catch (StorageException e) {
+      node.failed(e);
+    }
+  }
+
+  private void delay(long micros, Runnable action) {
+    delayed.add(action);
+    world.after(
+        micros,
+        () -> {
+          if (delayed.remove(action)) {
+            runUnlessPaused(action);
+          }
+        });
+  }
+
+  /// Plans the delayed actions again, because the pause now ends at another time.
+  void pauseChanged() {
+    List<Runnable> waiting = List.copyOf(delayed);
+    delayed.clear();
+    waiting.forEach(action -> plan(0, action));
+  }
+
+  /// Whether the node can recover without its newest snapshot: the log continues from an older one,
+  /// and the newest one has not replaced the log.
+  boolean hasSpareSnapshot() {
+    List<Snapshot> held = storage.held();
+    EntryId logged = store.base();
+    EntryId installed = world.safety().disk(id).base();
+    return held.size() > 1
+        && Math.max(logged.index(), installed.index()) <= held.get(held.size() - 2).last().index();
+  }
+
+  /// Sends the address of this node to all nodes that it knows. In production, the connections do
+  /// this.
+  private void introduce() {
+    SortedMap<NodeId, Address> reached = new TreeMap<>(reportedAddresses);
+    reached.putAll(memberAddresses);
+    for (NodeId peer : reached.keySet()) {
+      Address there = addressOf(peer);
+      if (!peer.equals(id) && there != null) {
+        world.introduce(node, peer, there);
+      }
+    }
+  }
+
+  /// Another node has sent its address.
+  public void learnAddress(NodeId from, Address at) {
+    reportedAddresses.put(from, at);
+  }
+
+  /// Starts the timers of the node.
+  void begin() {
+    planWaking();
+    introduceAgain();
+    services.begin();
+  }
+
+  private void introduceAgain() {
+    introduce();
+    int ticks = Math.max(INTRODUCTION_TICKS, world.config().core().electionTicks());
+    plan(ticks * node.tickMicros(), this::introduceAgain);
+  }
+
+  @Override
+  public void close() {
+    var _ = served.halt("crashed");
+    pending.close();
+  }
+}

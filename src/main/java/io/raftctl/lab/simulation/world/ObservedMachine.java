@@ -1,0 +1,184 @@
+package io.raftctl.lab.simulation.world;
+
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.invariants.Safety;
+import io.raftctl.lab.simulation.invariants.TurnWork;
+import io.raftctl.statemachine.MachineLostException;
+import io.raftctl.statemachine.Reply;
+import io.raftctl.statemachine.StoreMachine;
+import io.raftctl.statemachine.session.LogPosition;
+import io.raftctl.store.KeyValueStore;
+import io.raftctl.store.keyspace.KeySpace;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The state machine, whose commands, replies and states are compared with those of the other
+/// nodes.
+final class ObservedMachine implements StoreMachine {
+  /// One in this many commands makes an external state machine lose its state.
+  private static final int LOSS_RARITY = 300;
+
+  /// After a loss, the machine runs the log again. The next loss may come at most this many entries
+  /// before the place of the previous one. Otherwise the machine would never reach the end of a
+  /// long log.
+  private static final int LOST_AGAIN_ENTRIES = 50;
+
+  /// The most crashes of the machine on one command. After three, all nodes may skip the command.
+  private static final int LOSSES_AT_ONE_MAX = 6;
+
+  /// The whole state is compared at every entry whose index is a multiple of this.
+  private static final int STATE_EVERY = 16;
+
+  private final SimulatedNode node;
+  private final World world;
+  private final TurnWork work;
+  private KeyValueStore machine = new KeyValueStore();
+  private boolean lost;
+  private long keepsStateTo;
+  private long lostAt;
+  private int lossesLeft;
+
+  /// The index of the last command; the next field is its result.
+  private long ran;
+
+  private Safety.@Nullable Applied observed;
+
+  ObservedMachine(SimulatedNode node, TurnWork work) {
+    this.node = node;
+    this.work = work;
+    this.world = node.world();
+  }
+
+  @Override
+  public Reply apply(long index, byte[] command) {
+    if (index == lostAt && lossesLeft > 0) {
+      lossesLeft--;
+      discardState();
+      throw new MachineLostException("lost again at " + index);
+    }
+    // Only an external program loses its state, and only while there are faults.
+    boolean mayLose = world.config().core().appliesAsync() && !world.isSettling();
+    if (mayLose && index > keepsStateTo && node.random().nextInt(LOSS_RARITY) == 0) {
+      lostAt = index;
+      lossesLeft = node.random().nextInt(LOSSES_AT_ONE_MAX);
+      world.note(node.id(), node.id() + " loses its state machine at " + index);
+      world.coverage().reach(Mark.MACHINE_LOST);
+      machine = new KeyValueStore();
+      lost = true;
+      keepsStateTo = Math.max(keepsStateTo, index - LOST_AGAIN_ENTRIES);
+      throw new MachineLostException("lost at " + index);
+    }
+    work.runs(command);
+    Reply reply = machine.apply(index, command);
+    String text = new String(command, StandardCharsets.UTF_8);
+    ran = index;
+    observed = new Safety.Applied(text, reply, visible(index));
+    return reply;
+  }
+
+  /// Records that the reply at this position counts, if the machine ran the command at all.
+  ///
+  /// @return the same reply
+  Reply passed(LogPosition at, Reply reply) {
+    if (at.index() == ran && observed != null) {
+      world.safety().applied(node.id(), ran, observed);
+    }
+    observed = null;
+    return reply;
+  }
+
+  /// The whole state in text form, because a reply such as OK hides most of it.
+  private String visible(long index) {
+    if (index % STATE_EVERY > 0) {
+      return ""; // Doing this for each entry would take longer than everything else.
+    }
+    StringBuilder state = new StringBuilder();
+    KeySpace keys = machine.keySpace();
+    if (keys != null) {
+      state.append(keys.revision()).append(' ').append(keys.compactedRevision()).append('\n');
+      state.append(keys.leases()).append('\n');
+    }
+    for (String key : query("keys").lines().toList()) {
+      state.append(key).append('=').append(query("get " + key)).append('\n');
+    }
+    return state.toString();
+  }
+
+  private String query(String text) {
+    return machine.query(text.getBytes(StandardCharsets.UTF_8)).text();
+  }
+
+  /// The store itself. A machine that loses its state replaces it.
+  KeyValueStore keys() {
+    return machine;
+  }
+
+  @Override
+  public Reply query(byte[] command) {
+    return work.watched(machine.query(command));
+  }
+
+  @Override
+  public void beginRevisions() {
+    machine.beginRevisions();
+  }
+
+  @Override
+  public void prefetch(List<byte[]> commands) {
+    machine.prefetch(commands);
+  }
+
+  @Override
+  public boolean prepare(byte[] command) {
+    return machine.prepare(command);
+  }
+
+  @Override
+  public @Nullable String reasonToRefuse(byte[] command) {
+    return machine.reasonToRefuse(command);
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return machine.frees(command);
+  }
+
+  @Override
+  public int quotaPermille() {
+    return machine.quotaPermille();
+  }
+
+  @Override
+  public void beginRestored(long revision) {
+    machine.beginRestored(revision);
+  }
+
+  void discardState() {
+    machine = new KeyValueStore();
+    lost = true;
+    observed = null;
+  }
+
+  @Override
+  public State state() {
+    return machine.state();
+  }
+
+  @Override
+  public State read(InputStream written) throws IOException {
+    return machine.read(written);
+  }
+
+  @Override
+  public void restore(State state) {
+    machine.restore(state);
+    world.note(node.id(), node.id() + " goes on from a snapshot");
+    if (node.running() && !lost) { // If the node is not running, this is part of its start.
+      node.installed();
+    }
+    lost = false;
+  }
+}

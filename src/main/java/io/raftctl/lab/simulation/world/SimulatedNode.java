@@ -1,0 +1,541 @@
+package io.raftctl.lab.simulation.world;
+
+import io.raftctl.api.Address;
+import io.raftctl.api.RequestId;
+import io.raftctl.api.status.NodeReport;
+import io.raftctl.lab.simulation.config.FaultConfig;
+import io.raftctl.lab.simulation.config.NodeConfig;
+import io.raftctl.lab.simulation.coverage.Mark;
+import io.raftctl.lab.simulation.disk.SimulatedDisk;
+import io.raftctl.lab.simulation.invariants.RecoveredCluster;
+import io.raftctl.lab.simulation.invariants.Violation;
+import io.raftctl.node.Answer;
+import io.raftctl.node.NodeLoop;
+import io.raftctl.node.NodeRequest;
+import io.raftctl.node.NodeStatus;
+import io.raftctl.raft.HardState;
+import io.raftctl.raft.Input.Consistency;
+import io.raftctl.raft.NodeId;
+import io.raftctl.raft.Raft;
+import io.raftctl.raft.members.Configuration;
+import io.raftctl.raft.members.FormatVersion;
+import io.raftctl.raft.members.MembershipChange;
+import io.raftctl.raft.members.NodeIncarnation;
+import io.raftctl.service.Caller;
+import io.raftctl.service.ClientApi;
+import io.raftctl.service.RequestException;
+import io.raftctl.statemachine.access.AccessTable;
+import io.raftctl.statemachine.session.RequestHeader;
+import io.raftctl.storage.DataDirectory;
+import io.raftctl.storage.LogOptions;
+import io.raftctl.storage.LogStore;
+import io.raftctl.storage.StorageException;
+import io.raftctl.storage.snapshot.SnapshotStore;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator.SplittableGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// A machine of the simulated world. Its disk persists; the production node on it starts and
+/// crashes.
+public final class SimulatedNode {
+  private static final String CLUSTER = "simulated";
+  private static final Caller CLIENT =
+      SimulatedServices.caller(ClientApi.RAFTCTL, Duration.ofMillis(1500));
+
+  private final NodeId id;
+  private final World world;
+  private final SplittableGenerator random;
+  private final MachineClock clock;
+  private SimulatedDisk disk;
+  private final DiskTrouble trouble;
+  private int memoryPermille;
+
+  /// The tokens and users that the node keeps in a file of their own.
+  private AccessTable accessCopy = AccessTable.EMPTY;
+
+  private long incarnation;
+
+  /// The newest version of the shared formats that the node's release understands. An older release
+  /// is replaced at the next start.
+  private int formats;
+
+  private boolean lostDisk;
+  private final MachineFailure failure;
+
+  private Address address;
+
+  /// The real length of a tick. The node's clock drifts by up to five percent.
+  private final long tickMicros;
+
+  /// Whether the disk may have lost the term and the vote, and the node does not vote again yet.
+  private boolean forgot;
+
+  /// Whether the disk was full at the node's last turn.
+  private boolean wasDiskFull;
+
+  /// The number of entries that were repaired since the last start.
+  private long repairsSeen;
+
+  private @Nullable NodeRun run;
+
+  /// The downtime since the last crash, as recorded in the history; null while the node runs.
+  private @Nullable LongConsumer endDowntime;
+
+  private long pausedUntilMicros;
+
+  public SimulatedNode(NodeId id, World world, SplittableGenerator random) {
+    this.id = id;
+    this.world = world;
+    this.random = random;
+    this.clock = new MachineClock(world);
+    this.address = new Address("node-" + id, 1);
+    this.disk = world.config().disks().empty(id, random);
+    this.trouble = new DiskTrouble(id, world, disk);
+    long drawn = NodeIncarnation.draw(random);
+    boolean keepsBooks = world.config().core().keepsBooks();
+    this.incarnation =
+        keepsBooks ? world.injectedBug().incarnation(drawn) : NodeIncarnation.UNKNOWN;
+    // One voter in eight starts with an old release. No random number is drawn for this choice. A
+    // joining node is never old, because an old release might not be able to read the log.
+    boolean isOld = drawn % 8 == 0 && world.voters().contains(id);
+    this.formats = isOld ? FormatVersion.FIRST : FormatVersion.NEWEST;
+    this.tickMicros = NodeConfig.TICK_MICROS * (95 + random.nextInt(11)) / 100;
+    boolean joins = world.config().has(FaultConfig.JOINS) && !world.voters().contains(id);
+    this.failure = joins ? MachineFailure.ofJoiner(random) : MachineFailure.ABLE;
+  }
+
+  public AccessTable accessCopy() {
+    return accessCopy;
+  }
+
+  void saveAccess(AccessTable table) {
+    accessCopy = table;
+  }
+
+  LogStore openLog() {
+    return DataDirectory.open(disk, CLUSTER, id, incarnation, logOptions(trouble::inBackground));
+  }
+
+  private LogOptions logOptions(Executor background) {
+    return new LogOptions(world.config().core().segmentBytes(), background);
+  }
+
+  SnapshotStore openSnapshots() {
+    return SnapshotStore.open(disk, CLUSTER);
+  }
+
+  public long incarnation() {
+    return incarnation;
+  }
+
+  public int formats() {
+    return world.config().core().keepsBooks() ? formats : FormatVersion.FIRST;
+  }
+
+  World world() {
+    return world;
+  }
+
+  /// The random numbers of this machine.
+  SplittableGenerator random() {
+    return random;
+  }
+
+  long tickMicros() {
+    return tickMicros;
+  }
+
+  /// Whether this run of the node is the current one.
+  public boolean isCurrent(NodeRun one) {
+    return run == one;
+  }
+
+  public long pausedUntilMicros() {
+    long stands = Math.max(pausedUntilMicros, clock.suspendedUntilMicros());
+    return Math.max(stands, trouble.stallsUntilMicros());
+  }
+
+  public SimulatedDisk storage() {
+    return disk;
+  }
+
+  int memoryPermille() {
+    return memoryPermille;
+  }
+
+  public void useMemory(int permille) {
+    memoryPermille = permille;
+  }
+
+  /// The current faults of the disk.
+  public DiskTrouble disk() {
+    return trouble;
+  }
+
+  /// The node has installed a leader's snapshot.
+  void installed() {
+    Objects.requireNonNull(run).countDisturbance();
+    world.coverage().reach(Mark.SNAPSHOT_INSTALLED);
+    if (wasDiskFull) {
+      world.coverage().reach(Mark.SNAPSHOT_INSTALLED_ON_FULL_DISK);
+    }
+  }
+
+  /// The state of the node in one line.
+  @Override
+  public String toString() {
+    Raft raft = raft();
+    return raft == null
+        ? id + " is down"
+        : "%s is %s of term %d under %s, first %d, last %s, committed %d, applied %d, %s%s%s"
+            .formatted(
+                id,
+                raft.role(),
+                raft.term(),
+                raft.leader(),
+                raft.firstIndex(),
+                raft.last(),
+                raft.commitIndex(),
+                appliedIndex(),
+                raft.members(),
+                raft.damage().any() ? ", " + raft.damage().text() : "",
+                raft.awaitedTerms() == null ? "" : ", awaits the terms of " + raft.awaitedTerms());
+  }
+
+  /// The status with which the node answers now; null if it is down or paused.
+  public @Nullable NodeReport report(SortedSet<String> cutLinks) {
+    return run == null || pausedUntilMicros() > world.nowMicros()
+        ? null
+        : NodeStatus.of(run.loop, null).report(false, cutLinks, NodeReport.Details.NONE);
+  }
+
+  public NodeId id() {
+    return id;
+  }
+
+  /// The core of the running node, or null.
+  public @Nullable Raft raft() {
+    return run == null ? null : run.loop.raft();
+  }
+
+  /// The last applied index of the running node, 0 if it is down.
+  public long appliedIndex() {
+    return run == null ? 0 : run.loop.applier().applied().index();
+  }
+
+  public boolean running() {
+    return run != null;
+  }
+
+  public boolean leads() {
+    return run != null && run.loop.raft().leads();
+  }
+
+  /// Whether the node runs and can contribute to a commit: other nodes rely on its acceptances, and
+  /// its disk has room and does not hang.
+  public boolean takesEntries() {
+    Raft raft = raft();
+    return raft != null
+        && !lostDisk
+        && raft.awaitedTerms() == null
+        && !raft.isShortOfRoom()
+        && trouble.hangsForMicros() == 0;
+  }
+
+  public Address address() {
+    return address;
+  }
+
+  /// Whether the machine has no permanent failure.
+  public boolean canWork() {
+    return failure == MachineFailure.ABLE;
+  }
+
+  public MachineFailure failure() {
+    return failure;
+  }
+
+  /// The members by the log of this node; none if it is down.
+  public Configuration members() {
+    return run == null ? Configuration.EMPTY : run.loop.raft().members();
+  }
+
+  /// The address of a node, as far as this node knows it.
+  public @Nullable Address addressOf(NodeId node) {
+    if (node.equals(id)) {
+      return address;
+    }
+    return run == null ? null : run.memberAddresses().get(node);
+  }
+
+  /// The running node, or null.
+  public @Nullable NodeRun run() {
+    return run;
+  }
+
+  /// Gives the machine another address and restarts its node.
+  public void move() {
+    crash();
+    address = address.withPort(address.port() + 1);
+    world.note(id, id + " has moved to " + address);
+    start();
+  }
+
+  /// Starts the node from its disk. It may crash during the start.
+  public void start() {
+    if (run != null || failure == MachineFailure.NEVER_UP) {
+      return;
+    }
+    try {
+      NodeRun started = new NodeRun(this, random.split());
+      run = started;
+      if (endDowntime != null) {
+        endDowntime.accept(world.nowMicros());
+        endDowntime = null;
+      }
+      world.events().starts(world.nowMicros(), id, started.loop, tickMicros);
+      started.begin();
+      world.note(id, id + " starts at term " + started.loop.raft().term());
+    } catch (SimulatedDisk.SimulatedCrash e) {
+      world.coverage().reach(Mark.CRASHED_IN_START);
+      crash();
+    } catch (StorageException e) {
+      failed(e);
+    }
+  }
+
+  /// A disk error has ended the process, which restarts after a while.
+  void failed(StorageException cause) {
+    if (!DiskTrouble.explains(cause)) {
+      throw new Violation(
+          "storage: node " + id + " refuses its own disk: " + cause.getMessage(), cause);
+    }
+    world.note(id, id + " ends: " + cause.getMessage());
+    world.coverage().reach(Mark.DISK_FAILED);
+    end(disk::kill);
+    world.after(500_000, this::start);
+  }
+
+  /// Mostly a power loss, which may destroy any part of the unsynced data. Sometimes only the
+  /// process dies.
+  public void crash() {
+    world.note(id, id + " crashes");
+    if (random.nextInt(4) == 0) {
+      world.coverage().reach(Mark.PROCESS_KILLED);
+      end(disk::kill);
+    } else {
+      world.coverage().reach(Mark.POWER_FAILED);
+      boolean ran = run != null;
+      boolean spare = run != null && run.hasSpareSnapshot();
+      end(disk::crash);
+      DiskRot rot = new DiskRot(id, world, disk, random);
+      forgot |= rot.hardState(ran);
+      rot.entries();
+      if (spare && world.config().disks().damagesSnapshots() && random.nextBoolean()) {
+        rot.newestSnapshot();
+      } else if (world.config().disks().damagesSnapshots()) {
+        rot.allSnapshots();
+      }
+    }
+  }
+
+  /// @param diskEffect the effect on the disk
+  private void end(Runnable diskEffect) {
+    NodeRun ended = run;
+    run = null;
+    wasDiskFull = false;
+    repairsSeen = 0;
+    pausedUntilMicros = 0;
+    clock.resume();
+    trouble.nodeEnded();
+    formats = FormatVersion.NEWEST;
+    world.ended(id);
+    diskEffect.run();
+    if (ended != null) {
+      endDowntime = world.history().beginFault("node " + id + " is down", world.nowMicros());
+      ended.close();
+    }
+  }
+
+  /// Replaces the disk by an empty one, and restarts the node under its old id.
+  public void loseDisk() {
+    accessCopy = AccessTable.EMPTY;
+    crash();
+    disk = world.config().disks().empty(id, random);
+    trouble.replaced(disk);
+    incarnation = world.injectedBug().incarnation(NodeIncarnation.draw(random));
+    lostDisk = true;
+    forgot = false;
+    world.note(id, id + " has lost its disk");
+    world.safety().lostDisk(id);
+    world.coverage().reach(Mark.DISK_LOST);
+    start();
+  }
+
+  /// Crashes the node, and creates another cluster from its disk.
+  public void recoverCluster() {
+    NodeRun last = run;
+    if (last == null || last.loop.raft().damage().any()) {
+      return;
+    }
+    world.note(id, id + " is the only node left");
+    end(disk::crash);
+    SimulatedDisk empty = new SimulatedDisk("recovered", random.split());
+    world.coverage().reach(Mark.RECOVERED);
+    new RecoveredCluster(logOptions(Runnable::run)).check(disk, world.safety().disk(id), empty);
+  }
+
+  public boolean lostDisk() {
+    return lostDisk;
+  }
+
+  /// The node has started with this hard state.
+  void recovered(HardState hardState) {
+    forgot = hardState.lost();
+    if (forgot) {
+      world.note(id, id + " has lost its term and vote");
+    }
+  }
+
+  /// Called after each turn.
+  void turned(NodeLoop loop) {
+    Raft raft = loop.raft();
+    if (forgot && raft.awaitedTerms() == null) {
+      world.note(id, id + " takes part in votes again");
+      forgot = false;
+      world.coverage().reach(Mark.VOTE_LOST_AND_REGAINED);
+    }
+    if (world.safety().disk(id).lacksSnapshot() && !raft.damage().front()) {
+      world.note(id, id + " has replaced its lost snapshot");
+      world.safety().disk(id).regainsSnapshot();
+      world.coverage().reach(Mark.SNAPSHOT_REPLACED);
+    }
+    world.coverage().reach(Mark.ENTRY_REPAIRED, raft.repaired() - repairsSeen);
+    repairsSeen = raft.repaired();
+    trouble.turned(raft);
+    if (wasDiskFull != loop.isDiskFull()) {
+      world.note(id, id + (wasDiskFull ? " has disk space again" : " is short of disk space"));
+      world.coverage().reach(Mark.DISK_FULL_AND_HEALED, wasDiskFull ? 1 : 0);
+      wasDiskFull = loop.isDiskFull();
+    }
+  }
+
+  /// Whether this node knows its term, and would still know it after a crash.
+  public boolean remembers() {
+    return !forgot && !world.safety().disk(id).hardState().lost();
+  }
+
+  /// Ends all faults of the machine, except that a temporary hang of the disk lasts until its
+  /// planned end.
+  public void endFaults() {
+    trouble.end();
+    memoryPermille = 0;
+    if (trouble.hangsForGood()) {
+      crash();
+    }
+    clock.resume();
+    pausedUntilMicros = 0;
+    pauseChanged(0);
+  }
+
+  MachineClock clock() {
+    return clock;
+  }
+
+  public void clockJumps(long micros) {
+    world.note(id, "the clock of " + id + " jumps ahead by " + micros / 1000 + " ms");
+    clock.jump(micros);
+    if (run != null) {
+      run.planWaking();
+    }
+  }
+
+  /// Pauses the process for this time; messages wait.
+  public void pause(long micros) {
+    world.coverage().reach(Mark.NODE_PAUSED);
+    world.note(id, id + " is paused for " + micros / 1000 + " ms");
+    pauseUntil(world.nowMicros() + micros);
+  }
+
+  /// Pauses the process up to this time; a time in the past resumes it.
+  public void pauseUntil(long micros) {
+    pausedUntilMicros = micros;
+    pauseChanged(pausedUntilMicros());
+  }
+
+  /// Whether the process is paused. This does not include a suspension of the machine.
+  public boolean isPaused() {
+    return pausedUntilMicros > world.nowMicros();
+  }
+
+  /// Suspends the machine for this time, with its clock.
+  public void suspend(long micros) {
+    world.coverage().reach(Mark.MACHINE_SUSPENDED);
+    world.note(id, id + " is suspended for " + micros / 1000 + " ms");
+    clock.suspend(micros);
+    pauseChanged(pausedUntilMicros());
+  }
+
+  private void pauseChanged(long untilMicros) {
+    if (run != null) {
+      run.pauseChanged();
+    }
+    world.events().pauses(world.nowMicros(), id, untilMicros);
+  }
+
+  /// @param header null for a command that is not repeated
+  public void submit(@Nullable RequestHeader header, byte[] command, Consumer<Answer> done) {
+    take(done, alive -> alive.services().commands().submit(CLIENT, header, command, done));
+  }
+
+  /// Asks for the outcome of a request. The answer is [Answer.Known] unless the question fails.
+  ///
+  /// @param cancels whether a request that has not run is cancelled
+  public void outcome(RequestId request, long since, boolean cancels, Consumer<Answer> done) {
+    take(
+        done,
+        alive -> {
+          var outcome = alive.services().commands().outcome(CLIENT, request, since, cancels);
+          var _ =
+              outcome
+                  .<Answer>handle((known, no) -> no == null ? known : new Answer.Indeterminate(""))
+                  .thenAccept(done);
+        });
+  }
+
+  public void read(byte[] query, Consistency wanted, Consumer<Answer> done) {
+    take(done, alive -> alive.services().commands().read(CLIENT, query, wanted, () -> {}, done));
+  }
+
+  /// Requests a change of members.
+  public void change(Configuration members, MembershipChange change, Consumer<Answer> done) {
+    NodeRequest request = new NodeRequest.ChangeMembers(members, change);
+    take(done, alive -> alive.served.request(request, CLIENT.timeout(), done));
+  }
+
+  private void take(Consumer<Answer> done, Consumer<NodeRun> request) {
+    if (run == null) {
+      done.accept(new Answer.Unavailable("connection refused"));
+      return;
+    }
+    try {
+      request.accept(run);
+    } catch (RequestException refusal) {
+      done.accept(new Answer.Denied(refusal.message(), refusal.hint()));
+    }
+  }
+
+  /// Requests a transfer of leadership, to `target` or to the best peer.
+  public void transfer(@Nullable NodeId target) {
+    if (run != null) {
+      world.note(id, id + " is asked to hand over to " + (target == null ? "any node" : target));
+      trouble.transferRequested();
+      run.served.request(new NodeRequest.Transfer(target), CLIENT.timeout(), _ -> {});
+    }
+  }
+}

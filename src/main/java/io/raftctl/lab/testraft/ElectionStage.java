@@ -1,0 +1,104 @@
+package io.raftctl.lab.testraft;
+
+import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.DELIVERED;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.REPLY;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
+
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
+import java.util.HashSet;
+import java.util.List;
+
+/// Situations without clients, in which votes and terms matter (§5.1, §5.2).
+final class ElectionStage extends Schedule {
+  /// This many elections in a row, without any fault, are a bug of the program.
+  private static final int ELECTIONS_IN_A_ROW = 8;
+
+  /// A leader counts as stable after this many election timeouts.
+  private static final int STABLE_TIMEOUTS = 3;
+
+  /// A candidate that has lost must campaign again within the time of this many steps.
+  private static final int RETRY_STEPS = 4;
+
+  ElectionStage(TestedCluster cluster) {
+    super(cluster);
+  }
+
+  @Override
+  List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
+    return List.of(
+        new Situation("a stable leader", 2, knowsVotes, this::stableLeader),
+        new Situation("a split vote", 3, knowsVotes, this::splitVote),
+        new Situation("a candidate with one vote too few", 3, knowsVotes, this::oneVoteTooFew),
+        new Situation("requests of an old term", 3, knowsVotes, this::oldRequests));
+  }
+
+  /// Leaves the network alone. A busy machine may cause an election, but not many in a row.
+  ///
+  /// Exposes missing heartbeats, and an election timer that heartbeats do not reset.
+  private void stableLeader() {
+    for (int leaders = 0; leaders < ELECTIONS_IN_A_ROW; leaders++) {
+      long ledTerm = cluster.term();
+      if (!network.await(
+          STABLE_TIMEOUTS * cluster.timeoutMicros(), () -> cluster.term() > ledTerm)) {
+        return;
+      }
+      cluster.settle();
+    }
+    throw new Diagnosis(cluster, network, startMicros()).repeatedElections();
+  }
+
+  /// Two followers campaign in the same term. The loser's requests arrive twice: after the votes
+  /// for the winner, and after the winner's heartbeats.
+  ///
+  /// Exposes a second vote in a term, a candidate that does not record its own vote, and a vote
+  /// that a heartbeat clears.
+  private void splitVote() {
+    List<String> rivals = elections.candidates(2);
+    String winner = rivals.getLast();
+    elections.collectVote(winner, network.nodes());
+    awaitHandling();
+    release(elections.requestsOf(rivals.getFirst()));
+    release(MessageMatcher.at(winner).but(CAMPAIGN).but(APPEND.inTerm(term())));
+    observe(List.of());
+    repeat(elections.requestsOf(rivals.getFirst()));
+    release(REPLY);
+    observe(List.of());
+  }
+
+  /// A candidate reaches one voter fewer than it needs.
+  ///
+  /// Exposes a wrong size of the majority, and a candidate that never starts another election.
+  private void oneVoteTooFew() {
+    elections.candidates(1);
+    release(MessageMatcher.between(follower(), almostMajority()).but(CAMPAIGN.to(follower())));
+    observe(List.of());
+    long since = network.now();
+    if (!network.await(
+        RETRY_STEPS * stepTimeoutMicros,
+        () -> !network.sent(since, CAMPAIGN.from(follower())).isEmpty())) {
+      String message = follower() + " got too few votes, and did not begin another election";
+      throw new Finding(Requirement.ELECTION_TIMEOUT, follower(), message)
+          .with(sent(elections.requestsOf(follower())));
+    }
+  }
+
+  /// Requests of the old leader and of a lost election arrive in a later term, one on each link.
+  ///
+  /// Exposes a node that accepts a request of an old term, or lowers its own term.
+  private void oldRequests() {
+    elections.elect(follower(), followers());
+    observe(List.of());
+    MessageMatcher old =
+        APPEND.inTerm(term()).or(VOTE.from(follower()).and(packet -> packet.term() <= term()));
+    HashSet<String> links = new HashSet<>();
+    network.sent(0, old.but(DELIVERED)).reversed().stream()
+        .filter(packet -> links.add(packet.from() + packet.to()))
+        .forEach(network::deliver);
+    require(!links.isEmpty(), "the old leader sent no heartbeat");
+    observe(List.of());
+  }
+}

@@ -1,0 +1,82 @@
+package io.raftctl.lab.testraft;
+
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ENTRIES;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
+
+import io.raftctl.lab.testraft.wire.MessageMatcher;
+import java.util.List;
+
+/// Situations in which a node is killed right after a promise (Figure 2, State).
+final class RestartStage extends Schedule {
+  RestartStage(TestedCluster cluster) {
+    super(cluster);
+  }
+
+  @Override
+  List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
+    return List.of(
+        new Situation("a restart after a vote", 3, knowsVotes, this::afterVote),
+        new Situation("a restart after a confirmed entry", 2, knowsLogs, this::afterEntry),
+        new Situation("a restart of all nodes", 1, true, this::allNodes),
+        new Situation("random restarts", 1, true, this::randomRestarts));
+  }
+
+  /// A node votes for one candidate and is restarted. Then a rival of the same term asks it.
+  ///
+  /// Exposes a term or a vote that is not saved before the reply.
+  private void afterVote() {
+    List<String> rivals = elections.candidates(2);
+    var vote = elections.collectVote(rivals.getLast(), allBut(rivals.getFirst()));
+    List<String> voter = List.of(vote.orElseThrow(() -> new Missed("no node voted")).from());
+    network.allowOnly(NONE);
+    restart(voter);
+    elections.collectVote(rivals.getFirst(), voter);
+  }
+
+  /// A follower confirms two entries and is restarted. It then gets no entries, so a refusal or its
+  /// next request for votes shows its log.
+  ///
+  /// Exposes entries that are not saved before the reply.
+  private void afterEntry() {
+    network.allowOnly(MessageMatcher.at(follower()).or(ALL.but(ENTRIES)));
+    clients.confirm(1);
+    awaitRoundTrip(); // The next request must begin after the first entry.
+    clients.confirm(1);
+    long last = cluster.lastIndex();
+    network.allowOnly(
+        ALL.but(CAMPAIGN)
+            .but(ALL.to(follower()).and(packet -> packet.rpc().previous().index() != last)));
+    restart(List.of(follower()));
+    observe(List.of());
+    elections.timeOut(follower());
+  }
+
+  /// All nodes are killed after acknowledged writes, and restarted. Then clients read.
+  ///
+  /// Exposes a log that is not loaded or not applied again after a start.
+  private void allNodes() {
+    clients.ask(network.nodes(), "write");
+    restart(network.nodes());
+    cluster.settle();
+    clients.ask(network.nodes(), "read");
+  }
+
+  /// The leader, a follower and a random node are killed and restarted while clients work.
+  ///
+  /// Exposes any state that a restart loses, by chance.
+  private void randomRestarts() {
+    for (String victim : List.of(leader(), follower(), shuffled().getFirst())) {
+      network.kill(victim);
+      clients.work(1);
+      network.start(List.of(victim));
+      clients.work(1);
+    }
+  }
+
+  private void restart(List<String> nodes) {
+    nodes.forEach(network::kill);
+    network.start(nodes);
+  }
+}

@@ -1,0 +1,271 @@
+package io.raftctl.lab.testraft.network;
+
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.DELIVERED;
+
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.JsonData;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Judge;
+import io.raftctl.lab.testraft.wire.Dialect;
+import io.raftctl.lab.testraft.wire.FieldNames;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
+import io.raftctl.lab.testraft.wire.Numbering;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Step;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/// Carries all messages of a run, records them, and passes them to the judge. One thread uses it,
+/// and time passes only in [#await].
+///
+/// A packet that is not allowed stays in the record. So a stage holds a message back by stopping it
+/// and delivering it later.
+public final class Network {
+  private static final long LATENCY_MICROS = 1_000;
+  private static final long START_MICROS_MAX = 20_000_000;
+  private static final String INIT_CLIENT = "c0";
+
+  private record Planned(long micros, Packet packet, boolean isCopy) {}
+
+  /// Maelstrom counts from `n0`, and programs use the number as an index.
+  private final List<String> nodes;
+
+  private final Dialect dialect;
+  private final Clients clients;
+  private final List<Step> steps = new ArrayList<>();
+  private Judge judge;
+
+  /// The packets that may arrive.
+  private MessageMatcher allowed = ALL;
+
+  /// Gives the extra delay of each copy of a packet; none if the packet is lost.
+  private Function<Packet, List<Long>> delays = _ -> List.of(0L);
+
+  private final Programs programs;
+  private final TreeMap<Long, Packet> packets = new TreeMap<>();
+  private final PriorityQueue<Planned> planned =
+      new PriorityQueue<>(Comparator.comparingLong(Planned::micros));
+
+  /// The nodes that have printed a message since their start, and those that owe `init_ok`.
+  private final TreeSet<String> awake = new TreeSet<>();
+
+  private final TreeSet<String> starting = new TreeSet<>();
+  private boolean isJudging;
+  private long lastMicros;
+
+  public Network(int count, Programs programs, FieldNames names) {
+    this.nodes = IntStream.range(0, count).mapToObj(index -> "n" + index).toList();
+    this.programs = programs;
+    this.dialect = new Dialect(names);
+    this.clients = new Clients(count);
+    this.judge = new Judge(count, dialect, Numbering.UNKNOWN);
+  }
+
+  public List<String> nodes() {
+    return nodes;
+  }
+
+  public Dialect dialect() {
+    return dialect;
+  }
+
+  public Clients clients() {
+    return clients;
+  }
+
+  public List<Step> steps() {
+    return Collections.unmodifiableList(steps);
+  }
+
+  public Judge judge() {
+    return judge;
+  }
+
+  public MessageMatcher allowed() {
+    return allowed;
+  }
+
+  public Function<Packet, List<Long>> delays() {
+    return delays;
+  }
+
+  /// From now on, only these packets arrive. The others stay in the record.
+  public void allowOnly(MessageMatcher matcher) {
+    allowed = matcher;
+  }
+
+  public void delayBy(Function<Packet, List<Long>> delaysOfCopies) {
+    delays = delaysOfCopies;
+  }
+
+  /// The time. It rises with each call, so that times also give the order of steps.
+  public long now() {
+    lastMicros = Math.max(lastMicros + 1, programs.micros());
+    return lastMicros;
+  }
+
+  /// The packets of a kind that were sent since a time, delivered or not.
+  public List<Packet> sent(long sinceMicros, MessageMatcher kind) {
+    return packets.tailMap(sinceMicros).values().stream().filter(kind).toList();
+  }
+
+  public List<String> senders(long sinceMicros, MessageMatcher kind) {
+    return sent(sinceMicros, kind).stream().map(packet -> packet.from()).distinct().toList();
+  }
+
+  public Optional<Packet> last(MessageMatcher kind) {
+    return packets.reversed().values().stream().filter(kind).findFirst();
+  }
+
+  /// Reads and judges the whole run again, with all that is known about the program now. From the
+  /// first call on, a finding ends each wait.
+  public void judgeAgain(boolean withLogs) {
+    packets.values().forEach(packet -> packet.readAs(dialect.read(packet.body())));
+    Numbering numbering = withLogs ? Numbering.of(sent(0, APPEND)) : Numbering.UNKNOWN;
+    judge = new Judge(nodes.size(), dialect, numbering);
+    isJudging = true;
+    steps.forEach(this::check);
+  }
+
+  /// Starts nodes, and waits until they have answered `init`.
+  public void start(List<String> stopped) {
+    for (String node : stopped) {
+      programs.start(node);
+      starting.add(node);
+      record(
+          new Step.Note(now(), node + " starts", JsonData.of("what", "starts").and("node", node)));
+      JsonData init = JsonData.of("type", "init").and("msg_id", 1);
+      send(INIT_CLIENT, node, init.and("node_id", node).and("node_ids", nodes));
+    }
+    while (!starting.isEmpty()) {
+      int left = starting.size();
+      if (!await(START_MICROS_MAX, () -> starting.size() < left)) {
+        String advice = "read standard input by lines, print a line with init_ok, and flush it";
+        throw Finding.ofProtocol(starting.first(), "did not answer 'init' within 20 s", advice);
+      }
+    }
+  }
+
+  /// Replies on their way to the node are lost, because its next process uses the same `msg_id`s.
+  public void kill(String node) {
+    programs.kill(node);
+    awake.remove(node);
+    planned.removeIf(plan -> plan.packet.to().equals(node));
+    record(new Step.Killed(now(), node));
+  }
+
+  /// Delivers a packet now, even if it is not allowed or has arrived before.
+  public void deliver(Packet packet) {
+    if (awake.contains(packet.to())) {
+      long now = now();
+      packet.markDelivered(now);
+      record(new Step.Delivered(now, packet));
+      clients.delivered(packet, now);
+      programs.write(packet.to(), packet.line());
+    }
+  }
+
+  /// Sends a `read`, `write` or `cas` of a new client. Clients always reach all running nodes.
+  public Call ask(String node, String type, int key) {
+    Call call = clients.begin(node, type, key, now());
+    record(call.steps().getFirst());
+    send("c" + call.number, node, call.request);
+    return call;
+  }
+
+  /// Carries messages until a condition holds. It is tested after each step.
+  ///
+  /// @return false if the time has run out
+  /// @throws Finding at the first broken rule
+  public boolean await(long micros, BooleanSupplier condition) {
+    long end = now() + micros;
+    while (!condition.getAsBoolean()) {
+      if (now() >= end) {
+        return false;
+      }
+      long due = planned.isEmpty() ? end : planned.element().micros;
+      if (due <= lastMicros) {
+        arrive(planned.remove());
+        continue;
+      }
+      Output output = programs.read(Math.min(end, due));
+      if (output != null && !output.line().isEmpty()) {
+        take(output, output.message());
+      }
+    }
+    return true;
+  }
+
+  public void pass(long micros) {
+    await(micros, () -> false);
+  }
+
+  private void arrive(Planned due) {
+    if (due.packet.is(due.isCopy ? allowed : allowed.but(DELIVERED))) {
+      deliver(due.packet);
+    }
+  }
+
+  private void take(Output output, JsonObject message) {
+    String from = output.node();
+    String to = message.getString("dest");
+    JsonObject body = message.getObject("body");
+    // Maelstrom numbers all messages, and some programs require the field.
+    String number = message.has("id") ? "" : "\"id\":" + steps.size() + ",";
+    String line = "{" + number + output.line().substring(1);
+    Call call = clients.calls().get(to);
+    awake.add(from);
+    if (to.equals(from)) {
+      programs.write(from, line);
+    } else if (nodes.contains(to)) {
+      plan(new Packet(now(), from, to, line, body, dialect.read(body)));
+    } else if (to.equals(INIT_CLIENT)) {
+      starting.removeIf(node -> node.equals(from) && "init_ok".equals(body.get("type")));
+    } else if (call == null) {
+      throw output.refusal(
+          "has an unknown dest", "send only to clients and to the node_ids of init");
+    } else if (!call.isAnswered() && body.getLong("in_reply_to", call.number) == call.number) {
+      // As in Maelstrom, a client ignores a second answer, and one to another request.
+      call.answer(output, body, now());
+      record(call.steps().getLast());
+      clients.requireMajority(call);
+    }
+  }
+
+  private void plan(Packet packet) {
+    packets.put(packet.micros(), packet);
+    record(packet);
+    List<Long> copies = delays.apply(packet);
+    long due = packet.micros() + LATENCY_MICROS;
+    copies.forEach(delay -> planned.add(new Planned(due + delay, packet, copies.size() > 1)));
+  }
+
+  private void send(String client, String node, JsonObject body) {
+    JsonData message = JsonData.of("id", steps.size()).and("src", client).and("dest", node);
+    programs.write(node, JsonWriter.string(message.and("body", body)));
+  }
+
+  public void record(Step step) {
+    steps.add(step);
+    check(step);
+  }
+
+  private void check(Step step) {
+    Finding broken = judge.accept(step);
+    if (broken != null && isJudging) {
+      throw broken;
+    }
+  }
+}

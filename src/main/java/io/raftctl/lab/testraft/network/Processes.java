@@ -1,0 +1,99 @@
+package io.raftctl.lab.testraft.network;
+
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.ErrorCode;
+import io.raftctl.api.file.AtExit;
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.system.StartFailure;
+import io.raftctl.system.UserProgram;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes as processes of this machine. All of them are killed when raftctl ends.
+public final class Processes implements Programs, AutoCloseable {
+  private final UserProgram program;
+  private final Path folder;
+  private final long startNanos = System.nanoTime();
+  private final Map<String, ProgramProcess> running = new ConcurrentHashMap<>();
+  private final LinkedBlockingDeque<ProgramProcess.Line> lines = new LinkedBlockingDeque<>();
+  private final AtomicLong printedChars = new AtomicLong();
+  private final AtExit atExit = new AtExit("end-nodes", this::killAll);
+  private volatile boolean isEnding;
+
+  /// @param folder gets a data directory and a file with the standard error of each node
+  public Processes(UserProgram program, Path folder) {
+    this.program = program;
+    this.folder = folder;
+    this.isEnding = !atExit.set();
+  }
+
+  @Override
+  public synchronized void start(String node) {
+    requireNoSignal();
+    try {
+      running.put(node, new ProgramProcess(node, program, folder, lines, printedChars));
+    } catch (StartFailure e) {
+      throw ClusterException.unavailable(
+          "cannot run '%s': %s".formatted(program.words().getFirst(), e.getMessage()),
+          "check that the program exists and may be run");
+    } catch (IOException e) {
+      throw FileErrors.failed("cannot start " + node + " in " + folder, e);
+    }
+  }
+
+  @Override
+  public synchronized void kill(String node) {
+    ProgramProcess process = running.remove(node);
+    if (process != null) {
+      process.kill();
+    }
+  }
+
+  @Override
+  public void write(String node, String line) {
+    ProgramProcess process = running.get(node);
+    if (process != null) {
+      process.write(line);
+    }
+  }
+
+  @Override
+  public @Nullable Output read(long untilMicros) {
+    try {
+      ProgramProcess.Line line = lines.poll(untilMicros - micros(), TimeUnit.MICROSECONDS);
+      return line != null && running.containsValue(line.source()) ? line.output().get() : null;
+    } catch (InterruptedException e) {
+      throw ClusterException.interrupted(ErrorCode.FAILED);
+    } finally {
+      requireNoSignal(); // A signal may have ended the nodes too, which is not their fault.
+    }
+  }
+
+  private void requireNoSignal() {
+    if (isEnding) {
+      throw ClusterException.local("interrupted", "");
+    }
+  }
+
+  @Override
+  public long micros() {
+    return (System.nanoTime() - startNanos) / 1_000;
+  }
+
+  private synchronized void killAll() {
+    isEnding = true;
+    running.keySet().forEach(this::kill);
+  }
+
+  @Override
+  public void close() {
+    killAll();
+    atExit.unset();
+  }
+}

@@ -1,0 +1,172 @@
+package io.raftctl.lab.testraft.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftctl.api.file.FileErrors;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.system.CommandMark;
+import io.raftctl.system.UserProgram;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// One process of the tested program. Each of its streams has a thread, so that the program can
+/// block none of the other nodes.
+final class ProgramProcess {
+  private static final int LINE_CHARS_MAX = 1 << 20;
+  private static final int LINES_A_SECOND_MAX = 10_000;
+
+  /// The limit of all output of a run. A short line needs more memory than its length.
+  private static final long RUN_CHARS_MAX = 256 << 20;
+
+  private static final int LINE_CHARS_MIN = 512;
+  private static final long UNREAD_CHARS_MAX = 16 << 20;
+  private static final long LOG_BYTES_MAX = 32 << 20;
+
+  record Line(ProgramProcess source, Reading output) {}
+
+  /// Gives a line, or throws the finding with which the output has ended.
+  interface Reading {
+    Output get() throws InterruptedException;
+  }
+
+  private interface Pump {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private final String node;
+  private final Path log;
+  private final CommandMark mark = new CommandMark();
+  private final Process process;
+  private final LinkedBlockingQueue<String> input = new LinkedBlockingQueue<>();
+  private final AtomicLong unreadChars = new AtomicLong();
+  private final Thread writer;
+
+  private volatile String lastErrors = "";
+  private volatile @Nullable IOException logFailure;
+
+  ProgramProcess(
+      String node, UserProgram program, Path folder, Deque<Line> lines, AtomicLong printed)
+      throws IOException {
+    this.node = node;
+    this.log = folder.resolve(node + ".log");
+    Path data = Files.createDirectories(folder.resolve(node).toAbsolutePath());
+    Map<String, String> variables = mark.addedTo(Map.of("RAFTCTL_DATA_DIR", data.toString()));
+    process = new UserProgram(program.words(), variables, program.directory()).startWithPipes();
+    writer = start("input", this::writeInput);
+    start("output", () -> readOutput(lines, printed));
+    start("errors", this::keepErrors);
+  }
+
+  private Thread start(String stream, Pump pump) {
+    Runnable task =
+        () -> {
+          try {
+            pump.run();
+          } catch (IOException | InterruptedException e) {
+            // The process has ended or was killed. The end of its output reports that.
+          }
+        };
+    return Thread.ofPlatform().daemon().name(node + "-" + stream).start(task);
+  }
+
+  void write(String line) {
+    IOException failure = logFailure;
+    if (failure != null) {
+      throw FileErrors.failed("cannot write " + log, failure);
+    }
+    if (unreadChars.addAndGet(line.length()) > UNREAD_CHARS_MAX) {
+      throw Finding.ofProtocol(node, "has left 16 MiB unread", "read standard input all the time");
+    }
+    input.add(line);
+  }
+
+  private void writeInput() throws IOException, InterruptedException {
+    while (true) {
+      String line = input.take();
+      process.getOutputStream().write((line + "\n").getBytes(UTF_8));
+      process.getOutputStream().flush();
+      unreadChars.addAndGet(-line.length());
+    }
+  }
+
+  private void readOutput(Deque<Line> lines, AtomicLong printed) throws IOException {
+    LineReader stream = new LineReader(process.getInputStream(), LINE_CHARS_MAX);
+    long number = 0;
+    long since = System.nanoTime();
+    for (String text = stream.read(); text != null; text = stream.read()) {
+      Output line = new Output(node, ++number, text.replace("\uFEFF", "").strip());
+      String limit = text.length() > LINE_CHARS_MAX ? "1 MiB" : "";
+      if (printed.addAndGet(Math.max(text.length(), LINE_CHARS_MIN)) > RUN_CHARS_MAX) {
+        limit = "256 MiB in a run";
+      } else if (number % LINES_A_SECOND_MAX == 0) {
+        limit = System.nanoTime() - since < 1_000_000_000 ? "10,000 lines a second" : limit;
+        since = System.nanoTime();
+      }
+      if (!limit.isEmpty()) {
+        Finding flood = line.refusal("exceeds " + limit, "send fewer and shorter lines");
+        lines.addFirst(new Line(this, () -> fail(flood)));
+        return;
+      }
+      lines.add(new Line(this, () -> line));
+    }
+    lines.add(new Line(this, () -> fail(awaitEnd())));
+  }
+
+  private static Output fail(Finding finding) {
+    throw finding;
+  }
+
+  /// The end of the log explains a failure, so a full log is renamed instead of cut off.
+  private void keepErrors() {
+    try (InputStream errors = process.getErrorStream()) {
+      byte[] buffer = new byte[1 << 16];
+      for (int count = 0; count >= 0; count = errors.read(buffer)) {
+        Files.write(
+            log,
+            Arrays.copyOf(buffer, count),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.APPEND);
+        String text = lastErrors + new String(buffer, 0, count, UTF_8);
+        lastErrors = text.substring(Math.max(0, text.length() - 4_096));
+        if (Files.size(log) > LOG_BYTES_MAX) {
+          Files.move(log, Path.of(log + ".old"), StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+    } catch (IOException e) {
+      logFailure = e;
+    }
+  }
+
+  /// The finding about a program whose output has ended.
+  private Finding awaitEnd() throws InterruptedException {
+    Thread.sleep(300); // Its last errors arrive later, and so does a Ctrl-C that has ended it.
+    String end = process.isAlive() ? "closed its output" : "ended with code " + process.exitValue();
+    List<String> lines = lastErrors.strip().lines().toList().reversed();
+    Stream<String> errors =
+        lines.stream()
+            .filter(line -> line.matches("(panic|thread .* panicked|\\S*E(rror|xception)).*"));
+    var last = Stream.concat(errors, lines.stream()).findFirst().map(Packet::excerpt);
+    String words = last.map(line -> " after '" + line + "'").orElse("");
+    return Finding.ofProtocol(node, end + words, "a node must run until it is killed");
+  }
+
+  /// Returns when the process can no longer write to its data directory.
+  void kill() {
+    mark.kill(process);
+    process.destroyForcibly().onExit().join();
+    writer.interrupt();
+  }
+}

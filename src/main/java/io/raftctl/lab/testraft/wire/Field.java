@@ -1,0 +1,25 @@
+package io.raftctl.lab.testraft.wire;
+
+/// A field of the RPCs, with its usual spellings. Case, `_` and `-` do not count in a name.
+enum Field {
+  TERM("term", "(current|candidate|leader)?term(id|number)?"),
+  LAST_INDEX("lastLogIndex", "last(log)?(entry)?(index|idx)|log(length|len)"),
+  LAST_TERM("lastLogTerm", "last(log)?(entry)?term|logterm"),
+  GRANTED("voteGranted", "(is)?(pre)?(vote)?grant(ed)?|vote"),
+  PREVIOUS_INDEX("prevLogIndex", "prev(ious)?(log)?(entry)?(index|idx)|prefix(length|len)"),
+  PREVIOUS_TERM("prevLogTerm", "prev(ious)?(log)?(entry)?term|prefixterm"),
+  ENTRIES("entries", "(log)?entries|logs|suffix"),
+  ENTRY_TERM("entryTerm", "(entry)?term(id|number)?"),
+  COMMIT("leaderCommit", "(leader)?commit(ted)?(index|idx|length|len)?"),
+  SUCCESS("success", "(is)?success(ful)?|ok|accepted"),
+  MATCH_INDEX("matchIndex", "match(ed)?(index|idx)?"),
+  PRE_VOTE("preVote", "(is)?pre(vote|election)?|dryrun");
+
+  final String title;
+  final String spellings;
+
+  Field(String title, String spellings) {
+    this.title = title;
+    this.spellings = spellings;
+  }
+}

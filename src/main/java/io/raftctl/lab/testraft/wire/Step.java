@@ -1,0 +1,41 @@
+package io.raftctl.lab.testraft.wire;
+
+import com.grack.nanojson.JsonObject;
+
+/// Something that has happened in a run. Its `toString` is a line of a proof.
+public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.Note {
+  /// The time since the start of the run. No two steps have the same time.
+  long micros();
+
+  record Delivered(long micros, Packet packet) implements Step {
+    /// A proof also names the time at which a later packet was sent.
+    private static final long LATE_MICROS = 20_000;
+
+    @Override
+    public String toString() {
+      boolean isLate = micros - packet.micros() > LATE_MICROS;
+      return packet + (isLate ? " (sent at " + seconds(packet.micros()) + ")" : "");
+    }
+  }
+
+  record Killed(long micros, String node) implements Step {
+    @Override
+    public String toString() {
+      return node + " is killed";
+    }
+  }
+
+  /// A step that the rules do not need, such as the request of a client.
+  ///
+  /// @param event the step for the page (docs/test/events.md)
+  record Note(long micros, String text, JsonObject event) implements Step {
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  static String seconds(long micros) {
+    return "%.3f s".formatted(micros / 1e6);
+  }
+}

@@ -1,0 +1,230 @@
+package io.raftctl.lab.testraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftctl.lab.testraft.Trial.Result;
+import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.sample.Bug;
+import io.raftctl.lab.testraft.sample.SimulatedPrograms;
+import io.raftctl.lab.testraft.sample.Trait;
+import io.raftctl.lab.testraft.wire.FieldNames;
+import io.raftctl.testing.CpuBound;
+import io.raftctl.testing.Depth;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Whole runs against the sample Raft, in simulated time.
+@CpuBound
+class TrialTest {
+  @ParameterizedTest
+  @EnumSource
+  void bugIsNamedInNineOfTenRuns(Bug bug) throws InterruptedException {
+    int runs = Depth.count(2, 10);
+    List<String> rules = new ArrayList<>();
+    for (int seed = 1; seed <= runs; seed++) {
+      Finding finding = SimulatedPrograms.trial(Set.of(bug), 5, 300, seed).finding();
+      rules.add(finding == null ? "none" : finding.rule().word());
+    }
+
+    assertThat(Collections.frequency(rules, bug.rule))
+        .as("%s", rules)
+        .isGreaterThanOrEqualTo(runs - runs / 10);
+  }
+
+  /// Each seed has other traits, and from 1 to 9 nodes.
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void rightRaftPassesWithin90Seconds(int seed) throws InterruptedException {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES));
+    traits.removeIf(_ -> random.nextInt(3) > 0);
+    if (traits.contains(Trait.LAZY)) {
+      traits.remove(Trait.ONE_ENTRY_AT_A_TIME); // Both together are slower than the clients.
+    }
+
+    Trial trial = SimulatedPrograms.trial(traits, 1 + seed % 9, 300, seed);
+
+    assertThat(trial.verdict())
+        .as("%s %s %s", traits, trial.finding(), trial.outcomes())
+        .isEqualTo(Result.PASS);
+    assertThat(trial.unchecked()).isEmpty();
+    assertThat(trial.network().now()).as("simulated microseconds").isLessThan(90_000_000);
+  }
+
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Depth.count(50, 500));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {150, 4_000})
+  void timeoutsAreMeasured(int millis) throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Trait.NO_OP), 3, millis, 1);
+
+    assertThat(trial.verdict()).isEqualTo(Result.PASS);
+    assertThat(trial.cluster().timeoutMicros() / 1_000).isBetween((long) millis, 2L * millis + 5);
+    assertThat(trial.cluster().heartbeatMicros() / 1_000)
+        .isBetween(millis / 5 - 1L, millis / 5 + 1L);
+  }
+
+  @Test
+  void slowStartDoesNotCountAsTheTimeout() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
+    programs.delayOutput("n2", 3_000_000);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+
+    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+
+    assertThat(trial.cluster().timeoutMicros() / 1_000).isBetween(300L, 605L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void leaderThatStepsDownEarlyReachesAllSituations(int seed) throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Trait.STEPS_DOWN_EARLY), 3, 2_000, seed);
+
+    assertThat(trial.verdict()).as("%s", trial.outcomes()).isEqualTo(Result.PASS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {
+        "NO_IN_REPLY_TO",
+        "PASCAL_CASE",
+        "ZERO_BASED",
+        "DUMMY_ENTRY",
+        "LENGTHS",
+        "OMITS_ZEROS",
+        "ONE_STRUCT",
+        "NESTED"
+      })
+  void figure8IsFoundInEachSpelling(Trait spelling) throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(spelling, Bug.COMMITS_OLD_TERM), 3, 300, 1);
+
+    assertThat(trial.finding().rule()).isEqualTo(Requirement.OWN_TERM_COMMIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void truncationIsNamedEvenIfThreadsSwapTheRequests(int seed) throws InterruptedException {
+    var choices = Set.of(Trait.THREADS, Trait.LAZY, Trait.EMPTY_HEARTBEATS, Bug.ALWAYS_TRUNCATES);
+
+    assertThat(SimulatedPrograms.trial(choices, 5, 300, seed).finding().rule())
+        .isEqualTo(Requirement.TRUNCATE_AT_CONFLICT);
+  }
+
+  @Test
+  void wrongConfirmationIsFoundIfHeartbeatsRepeatAnEntry() throws InterruptedException {
+    var choices = Set.of(Trait.REPEATS_LAST_ENTRY, Bug.CONFIRMS_WHOLE_LOG);
+
+    assertThat(SimulatedPrograms.trial(choices, 5, 300, 1).finding().rule())
+        .isEqualTo(Requirement.MAJORITY_COMMIT);
+  }
+
+  @Test
+  void wrongCasIsFoundWithoutFaults() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Bug.CAS_IGNORES_VALUE), 1, 300, 1);
+
+    assertThat(trial.finding())
+        .hasMessageStartingWith("n0 answered 'cas")
+        .hasMessageContaining("from=3 to=4' with 'cas_ok'");
+  }
+
+  @Test
+  void unknownMessagesLeaveTheRunUndecided() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Trait.OWN_NAMES), 3, 300, 1);
+
+    assertThat(trial.outcomes()).extracting(Trial.Outcome::result).containsOnly(Result.UNDECIDED);
+    assertThat(trial.outcomes().get(2).missed())
+        .containsEntry("Figure 8", "the messages are not recognized");
+    assertThat(trial.unchecked()).singleElement().asString().startsWith("votes, logs and commits");
+  }
+
+  @Test
+  void answersAreJudgedEvenIfMessagesAreUnknown() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Trait.OWN_NAMES, Bug.READS_LOCALLY), 3, 300, 1);
+
+    assertThat(trial.finding().rule()).isEqualTo(Requirement.READ_QUORUM);
+  }
+
+  @Test
+  void givenNamesMakeMessagesKnown() throws InterruptedException {
+    String names =
+        Stream.of(
+                "term",
+                "lastLogIndex",
+                "lastLogTerm",
+                "voteGranted",
+                "prevLogIndex",
+                "prevLogTerm",
+                "entries",
+                "leaderCommit",
+                "success")
+            .map(it -> it + " = " + new StringBuilder(it).reverse())
+            .collect(Collectors.joining("\r\n\r\n"));
+    var programs = new SimulatedPrograms(Set.of(Trait.OWN_NAMES, Bug.COMMITS_OLD_TERM), 300, 1);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames(names)), 1);
+
+    trial.run(List.of(Stage.PARTITIONS), false, new Trial.Listener() {});
+
+    assertThat(trial.finding().rule()).isEqualTo(Requirement.OWN_TERM_COMMIT);
+  }
+
+  @Test
+  void electionNeedsNoClientsAndOnlyDurableNodesAreKilled() throws InterruptedException {
+    Trial trial =
+        new Trial(
+            new Network(
+                3, new SimulatedPrograms(Set.of(Bug.FORGETS_LOG), 300, 1), new FieldNames("")),
+            1);
+
+    trial.run(List.of(Stage.ELECTION, Stage.RESTARTS), false, new Trial.Listener() {});
+
+    assertThat(trial.outcomes())
+        .extracting(Trial.Outcome::result)
+        .containsExactly(Result.PASS, Result.SKIPPED);
+    assertThat(trial.network().clients().calls()).isEmpty();
+  }
+
+  @Test
+  void overloadedMachineIsNotBlamedOnTheProgram() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
+    Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);
+    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+    long end = trial.network().now() + 40_000_000;
+    trial.network().delayBy(packet -> List.of(packet.micros() < end ? 700_000L : 0L));
+    trial.network().pass(2_000_000);
+
+    trial.cluster().settle();
+
+    assertThat(trial.network().now()).isGreaterThan(end);
+  }
+
+  @Test
+  void seedRepeatsTheFaults() throws InterruptedException {
+    assertThat(steps(7)).isEqualTo(steps(7)).isNotEqualTo(steps(8));
+  }
+
+  private static String steps(long seed) throws InterruptedException {
+    Trial trial =
+        new Trial(
+            new Network(3, new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1), new FieldNames("")),
+            seed);
+    trial.run(List.of(Stage.UNRELIABLE), false, new Trial.Listener() {});
+    return trial.network().steps().toString();
+  }
+}

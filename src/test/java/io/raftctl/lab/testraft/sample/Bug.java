@@ -1,0 +1,55 @@
+package io.raftctl.lab.testraft.sample;
+
+/// A mistake that [SampleRaft] can make, with the rule that `test-raft` must name.
+public enum Bug {
+  SECOND_VOTE("one-vote"),
+  NO_OWN_VOTE("one-vote"),
+  HEARTBEAT_CLEARS_VOTE("one-vote"),
+  SMALL_MAJORITY("majority-vote"),
+  COUNTS_VOTE_TWICE("majority-vote"),
+  COUNTS_OLD_VOTES("reply-term"),
+  LEADS_ON_IN_NEW_TERM("one-leader"),
+  TERM_GOES_BACK("rising-term"),
+  ACCEPTS_OLD_TERM("old-term"),
+  IGNORES_LOG_OF_CANDIDATE("up-to-date-vote"),
+  NAMES_CURRENT_TERM("up-to-date-vote"),
+  COMPARES_ONLY_LENGTH("up-to-date-vote"),
+  COMPARES_ONLY_LAST_TERM("up-to-date-vote"),
+  IGNORES_PREDECESSOR("log-matching"),
+  IGNORES_TERM_OF_PREDECESSOR("log-matching"),
+  ALWAYS_TRUNCATES("truncate-at-conflict"),
+  COMMITS_WITH_MINORITY("majority-commit"),
+  ANSWERS_BEFORE_COMMIT("majority-commit"),
+  MATCHES_WHOLE_LOG("majority-commit"),
+  BELIEVES_OLD_CONFIRMATION("majority-commit"),
+  CONFIRMS_WHOLE_LOG("majority-commit"),
+  KEEPS_MATCH_INDEX("majority-commit"),
+  COMMITS_WITHOUT_MINIMUM("linearizability"),
+  CHECKS_TERM_OF_LAST_ENTRY("own-term-commit"),
+  COMMITS_OLD_TERM("own-term-commit"),
+  LEADER_DROPS_UNCOMMITTED("leader-completeness"),
+
+  FORGETS_VOTE("stored-vote"),
+  FORGETS_TERM("stored-vote"),
+  FORGETS_LOG("stored-log"),
+  FORGETS_LAST_ENTRY("stored-log"),
+  READS_LOCALLY("read-quorum"),
+  REFUSES_OPEN_REQUESTS("definite-error"),
+  CAS_IGNORES_VALUE("linearizability"),
+  CANDIDATE_NEVER_RETRIES("election-timeout"),
+  NEVER_CAMPAIGNS("election-timeout"),
+  HEARTBEAT_KEEPS_TIMER("timer-reset"),
+  ANY_MESSAGE_RESETS_TIMER("timer-reset"),
+  OLD_LEADER_RESETS_TIMER("timer-reset"),
+  SENDS_ONE_HEARTBEAT("heartbeats"),
+  KEEPS_NEXT_INDEX("log-repair"),
+  HANGS_AFTER_FIRST_ENTRY("protocol"),
+  COMMITS_ONLY_WITH_ALL("client-answer"),
+  NEVER_COMMITS("client-answer");
+
+  public final String rule;
+
+  Bug(String rule) {
+    this.rule = rule;
+  }
+}

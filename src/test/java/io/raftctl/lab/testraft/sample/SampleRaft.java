@@ -1,0 +1,497 @@
+package io.raftctl.lab.testraft.sample;
+
+import com.grack.nanojson.JsonArray;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
+import io.raftctl.raft.role.NodeRole;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/// A small Raft for Maelstrom's protocol, with a choice of [Trait]s and [Bug]s. Its caller gives it
+/// the time and stores its state.
+final class SampleRaft {
+  private final Set<? extends Enum<?>> choices;
+  private final Spelling spelling;
+  private final long timeoutMicros;
+  private final RandomGenerator random;
+  private final Consumer<String> output;
+
+  private int term;
+  private String votedFor = "";
+
+  /// The entries after the snapshot.
+  private final List<JsonObject> log = new ArrayList<>();
+
+  private JsonObject snapshot = JsonData.of("state", new JsonObject());
+
+  private String id = "";
+  private List<String> peers = List.of();
+  private NodeRole role = NodeRole.FOLLOWER;
+  private String leader = "";
+  private int commitIndex;
+  private JsonObject state;
+  private final List<String> votes = new ArrayList<>();
+  private final Map<String, Integer> nextIndex = new TreeMap<>();
+  private final Map<String, Integer> matchIndex = new TreeMap<>();
+  private final Set<String> answering = new TreeSet<>();
+  private final Set<Integer> answered = new TreeSet<>();
+  private int messages;
+  private long now;
+  private long electionMicros = Long.MAX_VALUE;
+  private long heartbeatMicros;
+  private long leaderSeenMicros;
+
+  /// @param stored the last result of [#stored]; empty at the first start
+  SampleRaft(
+      Set<? extends Enum<?>> choices,
+      long timeoutMicros,
+      RandomGenerator random,
+      JsonObject stored,
+      Consumer<String> output) {
+    this.choices = choices;
+    this.spelling = new Spelling(choices);
+    this.timeoutMicros = timeoutMicros;
+    this.random = random;
+    this.output = output;
+    term = has(Bug.FORGETS_TERM) ? 0 : stored.getInt("term");
+    votedFor = has(Bug.FORGETS_VOTE) ? "" : stored.getString("votedFor", "");
+    if (!stored.isEmpty() && !has(Bug.FORGETS_LOG)) {
+      log.addAll(Json.objects(stored, "log"));
+      snapshot = stored.getObject("snapshot");
+    }
+    if (has(Bug.FORGETS_LAST_ENTRY) && !log.isEmpty()) {
+      log.removeLast();
+    }
+    loadSnapshot();
+  }
+
+  JsonObject stored() {
+    return JsonData.of("term", term)
+        .and("votedFor", votedFor)
+        .and("log", new JsonArray(log))
+        .and("snapshot", snapshot);
+  }
+
+  /// The time at which [#tick] has work.
+  long dueMicros() {
+    return role == NodeRole.LEADER ? Math.min(heartbeatMicros, electionMicros) : electionMicros;
+  }
+
+  void tick(long micros) {
+    now = micros;
+    if (now >= electionMicros) {
+      resetTimer();
+      boolean givesUp = role == NodeRole.CANDIDATE && has(Bug.CANDIDATE_NEVER_RETRIES);
+      if (role != NodeRole.LEADER && !has(Bug.NEVER_CAMPAIGNS) && !givesUp) {
+        campaign(has(Trait.PRE_VOTE));
+      } else if ((has(Trait.STICKY_LEADER) && answering.size() + 1 < majority())
+          || (has(Trait.STEPS_DOWN_EARLY) && !peers.isEmpty())) {
+        stepDown();
+      }
+      answering.clear();
+    }
+    if (role == NodeRole.LEADER && now >= heartbeatMicros) {
+      long pause = timeoutMicros / (has(Trait.STEPS_DOWN_EARLY) ? 2 : 5);
+      heartbeatMicros = has(Bug.SENDS_ONE_HEARTBEAT) ? Long.MAX_VALUE : now + pause;
+      // The missing minimum does harm only with heartbeats that leave entries out.
+      if (has(Trait.EMPTY_HEARTBEATS) || has(Bug.COMMITS_WITHOUT_MINIMUM)) {
+        peers.forEach(peer -> replicate(peer, 0));
+      }
+      peers.forEach(this::replicate);
+    }
+  }
+
+  void receive(String line, long micros) {
+    now = micros;
+    JsonObject message = Json.object(line);
+    String from = message.getString("src");
+    JsonObject body = message.getObject("body");
+    if (body.getString("type").equals("init")) {
+      id = body.getString("node_id");
+      peers = Json.texts(body, "node_ids").stream().filter(it -> !it.equals(id)).toList();
+      resetTimer();
+      answer(from, body, JsonData.of("type", "init_ok"));
+    } else if (from.startsWith("c")) {
+      onClient(from, body);
+    } else {
+      onPeer(from, spelling.read(body));
+    }
+  }
+
+  private void onPeer(String from, JsonObject body) {
+    String type = body.getString("type");
+    int theirs = body.getInt("term");
+    if (has(Bug.ANY_MESSAGE_RESETS_TIMER)
+        || (has(Bug.OLD_LEADER_RESETS_TIMER) && type.equals("append_entries"))) {
+      resetTimer();
+    }
+    boolean isOld = theirs < term && !type.endsWith("_res");
+    // With PreVote or a sticky leader, only a refusal tells a leader of a higher term.
+    if ((type.equals("request_vote") && has(Trait.STICKY_LEADER) && hasLeader())
+        || (isOld
+            && has(Trait.IGNORES_OLD_REQUESTS)
+            && !has(Trait.PRE_VOTE)
+            && !has(Trait.STICKY_LEADER))) {
+      return;
+    }
+    boolean isFutureTerm =
+        type.equals("pre_vote") || (type.equals("pre_vote_res") && body.getBoolean("vote_granted"));
+    if ((theirs > term && !isFutureTerm)
+        || (isOld && type.equals("append_entries") && has(Bug.TERM_GOES_BACK))) {
+      term = theirs;
+      votedFor = "";
+      if (role == NodeRole.LEADER
+          && has(Bug.LEADS_ON_IN_NEW_TERM)
+          && type.equals("append_entries")) {
+        return;
+      }
+      stepDown();
+    }
+    switch (type) {
+      case "pre_vote" -> {
+        boolean grants = theirs > term && !hasLeader() && isUpToDate(body);
+        reply(from, body, JsonData.of("vote_granted", grants).and("term", grants ? theirs : term));
+      }
+      case "request_vote" -> onRequestVote(from, body);
+      case "pre_vote_res" -> onVote(from, body, NodeRole.PRE_CANDIDATE, term + 1);
+      case "request_vote_res" ->
+          onVote(from, body, NodeRole.CANDIDATE, has(Bug.COUNTS_OLD_VOTES) ? theirs : term);
+      case "append_entries", "install_snapshot" -> reply(from, body, onLeader(from, body));
+      default -> onConfirmation(from, body);
+    }
+  }
+
+  private void campaign(boolean isPreVote) {
+    role = isPreVote ? NodeRole.PRE_CANDIDATE : NodeRole.CANDIDATE;
+    leader = "";
+    if (!isPreVote) {
+      term++;
+      votedFor = has(Bug.NO_OWN_VOTE) ? "" : id;
+      resetTimer();
+    }
+    votes.clear();
+    for (String peer : peers) {
+      send(
+          peer,
+          JsonData.of("type", isPreVote ? "pre_vote" : "request_vote")
+              .and("term", isPreVote ? term + 1 : term)
+              .and("last_log_index", lastIndex())
+              .and("last_log_term", has(Bug.NAMES_CURRENT_TERM) ? term : termAt(lastIndex())));
+    }
+    count(id);
+  }
+
+  private void onRequestVote(String from, JsonObject body) {
+    boolean isFree = votedFor.isEmpty() || votedFor.equals(from) || has(Bug.SECOND_VOTE);
+    boolean grants = body.getInt("term") == term && isFree && isUpToDate(body);
+    if (grants) {
+      votedFor = from;
+      resetTimer();
+    }
+    reply(from, body, JsonData.of("vote_granted", grants));
+  }
+
+  private boolean isUpToDate(JsonObject body) {
+    int terms =
+        has(Bug.COMPARES_ONLY_LENGTH) ? 0 : body.getInt("last_log_term") - termAt(lastIndex());
+    int lengths =
+        has(Bug.COMPARES_ONLY_LAST_TERM) ? 0 : body.getInt("last_log_index") - lastIndex();
+    return terms > 0 || (terms == 0 && lengths >= 0) || has(Bug.IGNORES_LOG_OF_CANDIDATE);
+  }
+
+  private void onVote(String from, JsonObject body, NodeRole asking, int askedTerm) {
+    if (role == asking
+        && body.getInt("term") == askedTerm
+        && body.getBoolean("vote_granted")
+        && (!votes.contains(from) || has(Bug.COUNTS_VOTE_TWICE))) {
+      count(from);
+    }
+  }
+
+  private void count(String voter) {
+    votes.add(voter);
+    if (votes.size() < majority() - (has(Bug.SMALL_MAJORITY) ? 1 : 0)) {
+      return;
+    }
+    if (role == NodeRole.PRE_CANDIDATE) {
+      campaign(false);
+      return;
+    }
+    role = NodeRole.LEADER;
+    if (has(Bug.LEADER_DROPS_UNCOMMITTED)) {
+      truncateAfter(commitIndex);
+    }
+    for (String peer : peers) {
+      nextIndex.put(
+          peer, has(Trait.REPEATS_LAST_ENTRY) ? Math.max(1, lastIndex()) : lastIndex() + 1);
+      matchIndex.merge(peer, 0, has(Bug.KEEPS_MATCH_INDEX) ? Math::max : Math::min);
+    }
+    if (has(Trait.NO_OP)) {
+      log.add(JsonData.of("term", term));
+    }
+    resetTimer();
+    heartbeatMicros = now;
+  }
+
+  private void stepDown() {
+    if (role == NodeRole.LEADER && has(Bug.REFUSES_OPEN_REQUESTS)) {
+      log.subList(commitIndex - base(), log.size()).stream()
+          .filter(it -> it.has("op"))
+          .forEach(it -> answer(it.getString("client"), it.getObject("op"), error(11)));
+    }
+    role = NodeRole.FOLLOWER;
+    leader = "";
+  }
+
+  private JsonData onLeader(String from, JsonObject body) {
+    if (body.getInt("term") < term && !has(Bug.ACCEPTS_OLD_TERM)) {
+      return JsonData.of("success", false).and("retry_at", lastIndex() + 1);
+    }
+    stepDown();
+    leader = from;
+    leaderSeenMicros = now;
+    votedFor = has(Bug.HEARTBEAT_CLEARS_VOTE) ? "" : votedFor;
+    if (!has(Bug.HEARTBEAT_KEEPS_TIMER)) {
+      resetTimer();
+    }
+    return body.getString("type").equals("append_entries") ? append(body) : install(body);
+  }
+
+  private JsonData append(JsonObject body) {
+    int index = body.getInt("prev_log_index");
+    if (index < base()) {
+      return JsonData.of("success", true).and("match_index", base());
+    }
+    boolean matches =
+        index <= lastIndex()
+            && (termAt(index) == body.getInt("prev_log_term")
+                || has(Bug.IGNORES_TERM_OF_PREDECESSOR));
+    if (!matches && !has(Bug.IGNORES_PREDECESSOR)) {
+      return JsonData.of("success", false)
+          .and("retry_at", has(Trait.QUICK_REJECTION) ? commitIndex + 1 : index);
+    }
+    if (has(Bug.ALWAYS_TRUNCATES)) {
+      truncateAfter(index);
+    }
+    for (Object each : body.getArray("entries", new JsonArray())) {
+      JsonObject entry = (JsonObject) each;
+      if (++index > lastIndex() || termAt(index) != entry.getInt("term")) {
+        truncateAfter(index - 1);
+        log.add(entry);
+      }
+    }
+    commit(
+        Math.min(
+            body.getInt("leader_commit"),
+            has(Bug.COMMITS_WITHOUT_MINIMUM) ? lastIndex() : Math.min(index, lastIndex())));
+    return JsonData.of("success", true)
+        .and("match_index", has(Bug.CONFIRMS_WHOLE_LOG) ? lastIndex() : index);
+  }
+
+  private JsonData install(JsonObject body) {
+    int index = body.getInt("included");
+    if (index > commitIndex
+        && (index > lastIndex() || termAt(index) != body.getInt("included_term"))) {
+      log.clear();
+      snapshot =
+          JsonData.of("included", index)
+              .and("included_term", body.get("included_term"))
+              .and("state", body.get("state"));
+      loadSnapshot();
+    }
+    return JsonData.of("success", true).and("match_index", index);
+  }
+
+  private void loadSnapshot() {
+    commitIndex = base();
+    state = new JsonObject(snapshot.getObject("state"));
+  }
+
+  private void replicate(String peer) {
+    replicate(peer, has(Trait.ONE_ENTRY_AT_A_TIME) ? 1 : lastIndex());
+  }
+
+  private void replicate(String peer, int entriesMax) {
+    int previous = Math.min(nextIndex.get(peer) - 1, lastIndex());
+    if (previous < base()) {
+      JsonData request = JsonData.of("type", "install_snapshot");
+      request.putAll(snapshot);
+      send(peer, request);
+      return;
+    }
+    int last = Math.min(previous + entriesMax, lastIndex());
+    send(
+        peer,
+        JsonData.of("type", "append_entries")
+            .and("prev_log_index", previous)
+            .and("prev_log_term", termAt(previous))
+            .and("entries", log.subList(previous - base(), last - base()))
+            .and("leader_commit", commitIndex));
+    if (has(Trait.PIPELINING)) {
+      nextIndex.put(peer, last + 1);
+    }
+  }
+
+  private void onConfirmation(String from, JsonObject body) {
+    if (role != NodeRole.LEADER
+        || (body.getInt("term") != term && !has(Bug.BELIEVES_OLD_CONFIRMATION))) {
+      return;
+    }
+    answering.add(from);
+    if (has(Trait.STEPS_DOWN_EARLY)
+        && (has(Trait.NO_IN_REPLY_TO) || answered.add(body.getInt("in_reply_to")))) {
+      electionMicros = now + timeoutMicros;
+    }
+    int next = nextIndex.get(from);
+    int match = matchIndex.get(from);
+    if (body.getBoolean("success")) {
+      matchIndex.merge(
+          from, has(Bug.MATCHES_WHOLE_LOG) ? lastIndex() : body.getInt("match_index"), Math::max);
+      nextIndex.merge(from, body.getInt("match_index") + 1, Math::max);
+      advanceCommit();
+    } else if (!has(Bug.KEEPS_NEXT_INDEX)) {
+      nextIndex.put(from, Math.max(match + 1, Math.min(next, body.getInt("retry_at"))));
+    }
+    boolean hasNews = nextIndex.get(from) != next || matchIndex.get(from) != match;
+    if (hasNews && nextIndex.get(from) <= lastIndex() && !has(Trait.LAZY)) {
+      replicate(from);
+    }
+  }
+
+  private void advanceCommit() {
+    for (int index = lastIndex(); index > commitIndex && !has(Bug.NEVER_COMMITS); index--) {
+      int wanted = index;
+      long copies = 1 + matchIndex.values().stream().filter(it -> it >= wanted).count();
+      int needed = has(Bug.COMMITS_ONLY_WITH_ALL) ? peers.size() + 1 : majority();
+      if (copies >= needed - (has(Bug.COMMITS_WITH_MINORITY) ? 1 : 0)
+          && (termAt(has(Bug.CHECKS_TERM_OF_LAST_ENTRY) ? lastIndex() : index) == term
+              || has(Bug.COMMITS_OLD_TERM))) {
+        commit(index);
+      }
+    }
+  }
+
+  private void commit(int index) {
+    while (commitIndex < index) {
+      JsonObject entry = log.get(commitIndex++ - base());
+      JsonData result = entry.has("op") ? apply(entry.getObject("op")) : null;
+      if (result != null && role == NodeRole.LEADER) {
+        answer(entry.getString("client"), entry.getObject("op"), result);
+      }
+    }
+    if (has(Trait.SNAPSHOTS) && commitIndex - base() >= 15) {
+      JsonObject taken =
+          JsonData.of("included", commitIndex)
+              .and("included_term", termAt(commitIndex))
+              .and("state", new JsonObject(state));
+      log.subList(0, commitIndex - base()).clear();
+      snapshot = taken;
+    }
+  }
+
+  private void onClient(String client, JsonObject op) {
+    String type = op.getString("type");
+    if (role != NodeRole.LEADER && has(Trait.FORWARDS) && !leader.isEmpty()) {
+      print(client, leader, op);
+    } else if (role != NodeRole.LEADER) {
+      answer(client, op, error(11));
+    } else if (type.equals("read") && has(Bug.READS_LOCALLY)) {
+      answer(client, op, apply(op));
+    } else {
+      log.add(JsonData.of("term", term).and("op", op).and("client", client));
+      if (type.equals("write") && has(Bug.ANSWERS_BEFORE_COMMIT)) {
+        answer(client, op, JsonData.of("type", "write_ok"));
+      }
+      if (!has(Trait.LAZY)) {
+        peers.forEach(this::replicate);
+      }
+      advanceCommit();
+    }
+  }
+
+  private JsonData apply(JsonObject op) {
+    String key = op.get("key").toString();
+    String type = op.getString("type");
+    if (!type.equals("write") && !state.has(key)) {
+      return error(20);
+    }
+    if (type.equals("read")) {
+      return JsonData.of("type", "read_ok").and("value", state.get(key));
+    }
+    if (type.equals("cas")
+        && !state.get(key).equals(op.get("from"))
+        && !has(Bug.CAS_IGNORES_VALUE)) {
+      return error(22);
+    }
+    state.put(key, op.get(type.equals("cas") ? "to" : "value"));
+    return JsonData.of("type", type + "_ok");
+  }
+
+  private static JsonData error(int code) {
+    return JsonData.of("type", "error").and("code", code);
+  }
+
+  private int base() {
+    return snapshot.getInt("included");
+  }
+
+  private int lastIndex() {
+    return base() + log.size();
+  }
+
+  private int termAt(int index) {
+    return index == base()
+        ? snapshot.getInt("included_term")
+        : log.get(index - base() - 1).getInt("term");
+  }
+
+  private void truncateAfter(int index) {
+    log.subList(Math.min(index - base(), log.size()), log.size()).clear();
+  }
+
+  private int majority() {
+    return (peers.size() + 1) / 2 + 1;
+  }
+
+  private boolean hasLeader() {
+    return role == NodeRole.LEADER || (!leader.isEmpty() && now - leaderSeenMicros < timeoutMicros);
+  }
+
+  private void resetTimer() {
+    electionMicros = now + timeoutMicros + random.nextLong(timeoutMicros);
+  }
+
+  private boolean has(Enum<?> choice) {
+    return choices.contains(choice);
+  }
+
+  private void reply(String to, JsonObject request, JsonData body) {
+    send(
+        to,
+        body.and("type", request.get("type") + "_res").and("in_reply_to", request.get("msg_id")));
+  }
+
+  private void send(String to, JsonData body) {
+    body.putIfAbsent("term", term);
+    print(id, to, spelling.write(body.and("msg_id", ++messages)));
+  }
+
+  private void answer(String client, JsonObject request, JsonData body) {
+    print(id, client, body.and("in_reply_to", request.get("msg_id")));
+  }
+
+  private void print(String from, String to, JsonObject body) {
+    if (has(Bug.HANGS_AFTER_FIRST_ENTRY) && id.equals("n2") && commitIndex > 0) {
+      return;
+    }
+    output.accept(JsonWriter.string(JsonData.of("src", from).and("dest", to).and("body", body)));
+  }
+}

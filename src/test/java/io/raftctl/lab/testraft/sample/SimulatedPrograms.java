@@ -1,0 +1,116 @@
+package io.raftctl.lab.testraft.sample;
+
+import com.grack.nanojson.JsonObject;
+import io.raftctl.lab.testraft.Trial;
+import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.network.Output;
+import io.raftctl.lab.testraft.network.Programs;
+import io.raftctl.lab.testraft.wire.FieldNames;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/// Copies of [SampleRaft] in simulated time, so that a seed decides a whole run.
+public final class SimulatedPrograms implements Programs {
+  private record Line(long micros, long number, String node, String text, boolean isInput) {}
+
+  private final Set<? extends Enum<?>> choices;
+  private final long timeoutMicros;
+  private final SplittableRandom random;
+  private final Map<String, SampleRaft> running = new TreeMap<>();
+  private final Map<String, JsonObject> disks = new TreeMap<>();
+  private final PriorityQueue<Line> lines =
+      new PriorityQueue<>(Comparator.comparingLong(Line::micros).thenComparingLong(Line::number));
+  private final Map<String, Long> silentUntil = new TreeMap<>();
+  private long now;
+  private long count;
+
+  public SimulatedPrograms(Set<? extends Enum<?>> choices, int timeoutMillis, long seed) {
+    this.choices = choices;
+    this.timeoutMicros = 1_000L * timeoutMillis;
+    this.random = new SplittableRandom(seed);
+  }
+
+  /// Runs all stages.
+  public static Trial trial(Set<? extends Enum<?>> choices, int nodes, int timeoutMillis, long seed)
+      throws InterruptedException {
+    Trial trial =
+        new Trial(
+            new Network(
+                nodes, new SimulatedPrograms(choices, timeoutMillis, seed), new FieldNames("")),
+            seed);
+    trial.run(List.of(Stage.values()), true, new Trial.Listener() {});
+    return trial;
+  }
+
+  /// Keeps back all that a node prints after `init_ok` until a time, as a slow start does.
+  public void delayOutput(String node, long untilMicros) {
+    silentUntil.put(node, untilMicros);
+  }
+
+  @Override
+  public void start(String node) {
+    running.put(
+        node,
+        new SampleRaft(
+            choices,
+            timeoutMicros,
+            random.split(),
+            disks.getOrDefault(node, new JsonObject()),
+            line -> add(node, line, false)));
+  }
+
+  @Override
+  public void kill(String node) {
+    disks.put(node, running.remove(node).stored());
+    lines.removeIf(it -> it.node.equals(node));
+  }
+
+  @Override
+  public void write(String node, String line) {
+    if (running.containsKey(node)) {
+      add(node, line, true);
+    }
+  }
+
+  private void add(String node, String text, boolean isInput) {
+    long delay =
+        choices.contains(Trait.THREADS)
+            ? random.nextLong(random.nextInt(50) == 0 ? 30_000 : 2_000)
+            : 0;
+    long earliest = isInput || text.contains("init_ok") ? 0 : silentUntil.getOrDefault(node, 0L);
+    lines.add(new Line(Math.max(earliest, now + 200 + delay), ++count, node, text, isInput));
+  }
+
+  @Override
+  public Output read(long untilMicros) {
+    while (true) {
+      long lineMicros = lines.isEmpty() ? Long.MAX_VALUE : lines.peek().micros;
+      long due =
+          running.values().stream().mapToLong(SampleRaft::dueMicros).reduce(lineMicros, Math::min);
+      now = Math.max(now, Math.min(due, untilMicros));
+      if (due > untilMicros) {
+        return null;
+      }
+      if (due < lineMicros) {
+        running.values().forEach(it -> it.tick(now));
+        continue;
+      }
+      Line line = lines.remove();
+      if (!line.isInput) {
+        return new Output(line.node, line.number, line.text);
+      }
+      running.get(line.node).receive(line.text, now);
+    }
+  }
+
+  @Override
+  public long micros() {
+    return now;
+  }
+}
