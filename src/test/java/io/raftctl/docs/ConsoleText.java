@@ -1,6 +1,7 @@
 package io.raftctl.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.raftctl.testing.Launcher;
 import io.raftctl.testing.ProcessRun;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 
 /// A text with `console` blocks. Each block has commands, each after a `$`, and their output. All
-/// commands run in one shell, in an empty folder, and must print the same output.
+/// commands run in one shell, in a folder with only `dist` and `docs`, and must print the same
+/// output.
 ///
 /// The output may differ in numbers, ids, the width of columns, and the nodes that lead or are cut
 /// off. In a block that begins with `console exact`, numbers must be the same. A block that begins
@@ -25,6 +27,7 @@ final class ConsoleText {
   private static final char BLOCK =
       System.getenv().getOrDefault("RAFTCTL_BASE_PORT", "7001").charAt(1);
 
+  private static final Path DOCS = Path.of(System.getProperty("raftctl.basedir"), "docs");
   private static final String NEEDS = "```console needs ";
   private static final String MARK = "--- command ";
 
@@ -58,7 +61,8 @@ final class ConsoleText {
   /// `-Dreadme.update` also writes the printed output into the text. The check still compares with
   /// the old text, so it fails if the output has changed.
   void check(Path folder, Duration most) throws Exception {
-    assertThat(steps).as("commands in %s", file).isNotEmpty();
+    assertThat(lines).as("the lines of %s", file).anyMatch(line -> line.startsWith("```console"));
+    assumeFalse(steps.isEmpty(), "a program that the session needs is missing");
     List<List<String>> printed = run(folder, most);
     if (System.getProperty("readme.update") != null) {
       Files.write(file, updated(printed));
@@ -89,7 +93,7 @@ final class ConsoleText {
     }
   }
 
-  private static List<Step> steps(List<String> lines) {
+  private List<Step> steps(List<String> lines) {
     List<Step> steps = new ArrayList<>();
     boolean inside = false;
     boolean exact = false;
@@ -108,17 +112,20 @@ final class ConsoleText {
     return steps;
   }
 
-  private static boolean beginsBlockToRun(String fence) {
+  private boolean beginsBlockToRun(String fence) {
     if (!fence.startsWith(NEEDS)) {
       return fence.startsWith("```console");
     }
     String program = fence.substring(NEEDS.length());
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    // raftctl under Wine cannot run the Python of this machine.
+    return (method != StartMethod.WINE || !program.equals("python3"))
+        && Stream.of(System.getenv("PATH").split(File.pathSeparator))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
   private List<List<String>> run(Path folder, Duration most) throws Exception {
     Path dist = method.install(folder);
+    Files.createSymbolicLink(folder.resolve("docs"), DOCS);
     // Not the link's path: the launcher has separate AOT caches for each path of its folder.
     StringBuilder script = new StringBuilder("export PATH='" + dist + "':\"$PATH\"\nexec 2>&1\n");
     script.append("trap 'kill $(jobs -p) 2>/dev/null' EXIT\n");
@@ -171,12 +178,18 @@ final class ConsoleText {
   }
 
   private static List<String> shape(List<String> lines, boolean exact) {
+    // The width of a number can move the end of a wrapped line.
+    String unwrapped = String.join("\n", lines).replaceAll("\n {8,}", " ");
     List<String> shape =
-        lines.stream()
+        unwrapped
+            .lines()
             // On a busy machine, `status` finds the round trips long enough to report them.
             .filter(line -> !line.startsWith("round trips of the leader"))
-            .map(line -> line.replaceAll("[0-9a-f]{16}", "#"))
+            // A proof names the time at which a message was sent only if it arrived late.
+            .map(line -> line.replaceAll(" \\(sent at [0-9.]+ s\\)", ""))
+            .map(line -> line.replaceAll("[0-9a-f]{12,16}", "#"))
             .map(line -> line.replaceAll("token [0-9a-f]{8}", "token #"))
+            .map(line -> line.replaceAll("\\S*/raftctl-test-raft-\\S+", "FOLDER"))
             .map(line -> exact ? line : line.replaceAll("[0-9]+", "#"))
             .map(line -> line.replaceAll("(leader|follower|(pre-)?candidate)", "ROLE"))
             .map(line -> line.replaceAll(" +", " ").stripTrailing())

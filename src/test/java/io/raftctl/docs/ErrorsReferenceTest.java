@@ -3,7 +3,7 @@ package io.raftctl.docs;
 import static io.raftctl.docs.ReferencePage.row;
 
 import io.raftctl.api.ErrorCode;
-import io.raftctl.api.Refusal;
+import io.raftctl.api.EtcdError;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,10 +14,16 @@ class ErrorsReferenceTest {
   void pageListsAllCodesAndRefusals() throws IOException {
     List<String> codes =
         Stream.of(ErrorCode.values())
-            .map(it -> row("`" + it.text() + "`", it.httpStatus, it.grpcStatus, it.exitCode.code()))
+            .map(
+                it ->
+                    row(
+                        "`" + it.text() + "`",
+                        it.httpStatus(),
+                        it.grpcStatus(),
+                        it.exitCode().code()))
             .toList();
     List<String> refusals =
-        Stream.of(Refusal.values())
+        Stream.of(EtcdError.values())
             .map(
                 it ->
                     row(

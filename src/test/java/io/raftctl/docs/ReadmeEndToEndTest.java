@@ -3,9 +3,13 @@ package io.raftctl.docs;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.Soak;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,8 +17,9 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// The README and the tour show what their commands print.
+/// The README, the tour and the guides show what their commands print.
 @Timeout(900)
 @EndToEnd
 class ReadmeEndToEndTest {
@@ -22,6 +27,18 @@ class ReadmeEndToEndTest {
 
   /// For all commands together. Those of the tour take minutes beside other tests.
   private static final Duration ALL_MAX = Duration.ofMinutes(12);
+
+  /// These need packages, containers, proxies or other systems, or describe a format or a browser.
+  /// Other tests cover them.
+  private static final List<String> WITHOUT_SESSION =
+      List.of(
+          "docker.md",
+          "events.md",
+          "install.md",
+          "lessons.md",
+          "pages.md",
+          "proxies.md",
+          "systems.md");
 
   @TempDir private Path folder;
 
@@ -40,6 +57,30 @@ class ReadmeEndToEndTest {
   @LongRun
   void outputsInTheTourAreCurrent() throws Exception {
     check("docs/use/tour.md");
+  }
+
+  @ParameterizedTest
+  @MethodSource("guides")
+  @LongRun
+  void outputsInTheGuideAreCurrent(String guide) throws Exception {
+    check(guide);
+  }
+
+  /// `-Draftctl.guides=REGEX` selects some of them.
+  static List<String> guides() throws IOException {
+    Pattern selected = Pattern.compile(System.getProperty("raftctl.guides", ""));
+    try (Stream<Path> files = Files.walk(BASE.resolve("docs"))) {
+      return files
+          .filter(file -> !WITHOUT_SESSION.contains(file.getFileName().toString()))
+          .map(file -> BASE.relativize(file).toString())
+          .filter(
+              name ->
+                  name.matches("docs/(learn|use|operate|test)/.*\\.md")
+                      && !name.endsWith("tour.md"))
+          .filter(selected.asPredicate())
+          .sorted()
+          .toList();
+    }
   }
 
   @Test
