@@ -112,7 +112,7 @@ final class Spawn implements AutoCloseable {
       error = spawn(Stream.concat(shell, program.words().stream()).toList(), pid);
     }
     if (error != 0) {
-      throw new StartFailure(error, Libc.errorText(error));
+      throw new StartFailure(error, Libc.errorText(error), program);
     }
     return Libc.integer(pid, 0);
   }

@@ -92,12 +92,14 @@ public record UserProgram(List<String> words, Map<String, String> variables, Pat
     return builder;
   }
 
-  private static Process start(ProcessBuilder builder) throws IOException {
+  private Process start(ProcessBuilder builder) throws IOException {
     try {
       return builder.start();
     } catch (IOException e) {
       Matcher error = SYSTEM_ERROR.matcher(String.valueOf(e.getMessage()));
-      throw error.find() ? new StartFailure(Integer.parseInt(error.group(1)), error.group(2)) : e;
+      throw error.find()
+          ? new StartFailure(Integer.parseInt(error.group(1)), error.group(2), this)
+          : e;
     }
   }
 }

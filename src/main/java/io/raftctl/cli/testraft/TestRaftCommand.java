@@ -1,6 +1,8 @@
 package io.raftctl.cli.testraft;
 
+import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
+import io.raftctl.api.file.AtExit;
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.Options;
@@ -20,13 +22,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
 /// `test-raft`: tests a Raft that the user has written.
 public final class TestRaftCommand extends Subcommand {
   private static final int NODES = 5;
+  private static final int WRITE_SECONDS_MAX = 10;
 
   private final ChildCommand command =
       new ChildCommand(syntax, 0, "The program that is one node, after --.");
@@ -105,17 +110,31 @@ public final class TestRaftCommand extends Subcommand {
     Path folder = newFolder(directory);
     long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
     Stage only = stage.getValue();
-    TrialReport output;
-    try (Processes processes = new Processes(new UserProgram(words, Map.of(), directory), folder)) {
+    // A signal ends this process only after the messages are written.
+    CompletableFuture<Void> written = new CompletableFuture<>();
+    AtExit atExit =
+        new AtExit(
+            "keep-messages",
+            () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
+    var _ = atExit.set();
+    try {
+      Processes processes = new Processes(new UserProgram(words, Map.of(), directory), folder);
       Trial trial =
           new Trial(new Network(Options.valueOr(nodes, NODES), processes, fields), chosen);
-      output = new TrialReport(report, trial, folder);
-      trial.run(
-          only == null ? List.of(Stage.values()) : List.of(only), Options.isSet(durable), output);
+      TrialReport output = new TrialReport(report, trial, folder);
+      try (processes) {
+        trial.run(
+            only == null ? List.of(Stage.values()) : List.of(only), Options.isSet(durable), output);
+      } catch (ClusterException e) {
+        return report.finish(output.fail(e.problem()), output::writeMessages);
+      } finally {
+        report.console().showProgress("");
+      }
+      return report.finish(output.print(), () -> writeFiles(output, file));
     } finally {
-      report.console().showProgress("");
+      written.complete(null);
+      var _ = atExit.unset();
     }
-    return report.finish(output.print(), () -> writeFiles(output, file));
   }
 
   private void writeFiles(TrialReport output, @Nullable PageFile given) throws IOException {

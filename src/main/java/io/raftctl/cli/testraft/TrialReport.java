@@ -3,6 +3,7 @@ package io.raftctl.cli.testraft;
 import com.grack.nanojson.JsonObject;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.JsonData;
+import io.raftctl.api.Problem;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.lab.page.ClusterPage;
 import io.raftctl.lab.testraft.Trial;
@@ -11,6 +12,7 @@ import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
+import io.raftctl.lab.testraft.wire.UnknownFields;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -86,7 +88,7 @@ final class TrialReport implements Trial.Listener {
           name,
           "%s: %s situations in %.0f s"
               .formatted(outcome.result().word(), count, outcome.micros() / 1e6));
-    } else if (trial.finding() == null) {
+    } else if (!trial.hasEnded()) {
       say(name, "skipped: it needs --durable");
     }
     Map<String, String> byReason = new LinkedHashMap<>();
@@ -94,6 +96,13 @@ final class TrialReport implements Trial.Listener {
         .missed()
         .forEach((title, reason) -> byReason.merge(reason, title, (a, b) -> a + "; " + b));
     byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
+  }
+
+  /// Reports an error that has ended the run early, and says how to find and repeat the run.
+  ExitCode fail(Problem problem) {
+    report.console().showProgress("");
+    String hint = "its messages are in %s, and its seed was %d".formatted(folder, trial.seed());
+    return report.fail(problem.orHint(hint));
   }
 
   /// Prints the verdict, and returns its exit code.
@@ -109,6 +118,7 @@ final class TrialReport implements Trial.Listener {
     }
     say("", "");
     facts().forEach(fact -> say(fact.getFirst(), fact.getLast()));
+    unusedNames().forEach(line -> say("unused", "no message had this name of --names: " + line));
     say("seed", trial.seed() + " (--seed repeats the faults)");
     say("logs", folder.toString());
     return switch (trial.verdict()) {
@@ -118,14 +128,41 @@ final class TrialReport implements Trial.Listener {
     };
   }
 
+  /// The program's own messages with unknown fields, and the lines for `--names` that may fit them.
+  private List<List<String>> namesAdvice() {
+    List<List<String>> facts = new ArrayList<>();
+    List<UnknownFields.Guess> guesses = guesses();
+    guesses.stream()
+        .map(UnknownFields.Guess::message)
+        .distinct()
+        .forEach(message -> facts.add(List.of("message", message)));
+    if (!guesses.isEmpty()) {
+      facts.add(List.of("--names", "Check these guesses, and put them into a file for --names:"));
+      guesses.forEach(guess -> facts.add(List.of("", guess.line())));
+    } else if (!trial.unchecked().isEmpty()) {
+      facts.add(List.of("--names", "If your messages have these fields, name them with --names."));
+    }
+    return facts;
+  }
+
+  private List<UnknownFields.Guess> guesses() {
+    return trial.unchecked().isEmpty()
+        ? List.of()
+        : trial.network().dialect().unknownFields().guesses();
+  }
+
+  private List<String> unusedNames() {
+    return trial.network().dialect().names().unused();
+  }
+
   /// The verdict as pairs of a label and a text.
   private List<List<String>> facts() {
     List<List<String>> facts = new ArrayList<>();
     Finding finding = trial.finding();
     if (finding == null) {
       facts.add(List.of(trial.verdict().word(), "No rule was broken in the situations reached."));
-      String advice = "; give your names of these fields with --names";
-      trial.unchecked().forEach(rule -> facts.add(List.of("not checked", rule + advice)));
+      trial.unchecked().forEach(rule -> facts.add(List.of("not checked", rule)));
+      facts.addAll(namesAdvice());
       return facts;
     }
     Requirement.Teaching rule = finding.rule().teaching().orElse(null);
@@ -164,6 +201,8 @@ final class TrialReport implements Trial.Listener {
           .ifPresent(rule -> json.and("section", rule.section()).and("lesson", rule.lesson()));
     }
     json.and("recognized", types()).and("unchecked", trial.unchecked());
+    json.put("suggestedNames", guesses().stream().map(UnknownFields.Guess::line).toList());
+    json.put("unusedNames", unusedNames());
     return json.and("seed", trial.seed()).and("logs", folder.toString());
   }
 
@@ -177,8 +216,12 @@ final class TrialReport implements Trial.Listener {
   /// The page of the run, which opens at the broken rule.
   String html() {
     ClusterPage page = new ClusterPage();
-    trial.network().steps().forEach(new TrialEvents(trial.network(), page::add)::add);
+    trial.network().steps().forEach(new TrialEvents(trial, page::add)::add);
     JsonData data = JsonData.of("title", "test-raft, seed " + trial.seed()).and("facts", facts());
+    Finding finding = trial.finding();
+    if (finding != null) {
+      data.put("guilty", finding.node());
+    }
     return page.htmlWithVerdict(data.and("stop", trial.findingMicros()));
   }
 

@@ -85,7 +85,7 @@ final class ClientMoves {
           schedule.random().nextBoolean() ? schedule.shuffled().getFirst() : cluster.leader();
       network.ask(target, type, schedule.key());
       // Half of the requests follow without a pause, so that they overlap.
-      long pauseMicros = 2 * timeouts * cluster.timeoutMicros() / REQUESTS_A_ROUND;
+      long pauseMicros = 2L * timeouts * cluster.timeoutMicros() / REQUESTS_A_ROUND;
       network.pass(schedule.random().nextLong(2) * pauseMicros);
     }
     ask(network.nodes(), "write");

@@ -23,6 +23,12 @@ final class ElectionStage extends Schedule {
   /// A candidate that has lost must campaign again within the time of this many steps.
   private static final int RETRY_STEPS = 4;
 
+  private static final int CANDIDATES = 3;
+  private static final int ELECTION_ATTEMPTS = 3;
+
+  /// The attempts in which none of three candidates has won in time.
+  private int electionsMissed;
+
   ElectionStage(TestedCluster cluster) {
     super(cluster);
   }
@@ -32,6 +38,7 @@ final class ElectionStage extends Schedule {
     return List.of(
         new Situation("a stable leader", 2, knowsVotes, this::stableLeader),
         new Situation("a split vote", 3, knowsVotes, this::splitVote),
+        new Situation("three candidates in one term", 5, knowsVotes, this::threeCandidates),
         new Situation("a candidate with one vote too few", 3, knowsVotes, this::oneVoteTooFew),
         new Situation("requests of an old term", 3, knowsVotes, this::oldRequests));
   }
@@ -66,6 +73,29 @@ final class ElectionStage extends Schedule {
     observe(List.of());
     repeat(elections.requestsOf(rivals.getFirst()));
     release(REPLY);
+    observe(List.of());
+  }
+
+  /// Three followers campaign in the same term, and one of them wins. A loser gets the winner's
+  /// heartbeats, and then the other loser's request. The winner's own request would prove nothing,
+  /// because a vote for a leader that is already elected does no harm.
+  ///
+  /// Exposes a candidate that clears its vote when it yields to the leader of its term.
+  private void threeCandidates() {
+    List<String> rivals = elections.candidates(CANDIDATES);
+    String winner = rivals.getLast();
+    String loser = rivals.get(1);
+    List<String> voters = allBut(rivals.toArray(String[]::new));
+    release(
+        MessageMatcher.between(winner, voters).but(CAMPAIGN.to(winner)).but(APPEND.inTerm(term())));
+    MessageMatcher heartbeats = APPEND.from(winner).to(loser).inTerm(term() + 1);
+    boolean hasWon = network.await(cluster.timeoutMicros(), () -> !sent(heartbeats).isEmpty());
+    release(heartbeats);
+    awaitHandling();
+    boolean isInTerm = network.judge().term(loser) == term() + 1;
+    // Voters that stay loyal to their old leader for a while never allow this election.
+    require((hasWon && isInTerm) || ++electionsMissed >= ELECTION_ATTEMPTS, "no candidate won");
+    repeat(elections.requestsOf(rivals.getFirst()).to(loser));
     observe(List.of());
   }
 

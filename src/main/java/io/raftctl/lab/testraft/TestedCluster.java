@@ -288,6 +288,12 @@ public final class TestedCluster {
     List<String> left = new ArrayList<>(network.nodes());
     left.remove(leader());
     left.removeAll(network.senders(since, YES.and(DELIVERED).answering(current)));
+    // A leader may send only heartbeats to a follower that has confirmed its whole log.
+    List<String> confirmed = network.senders(0, YES.and(DELIVERED).answering(current));
+    for (Packet heartbeat :
+        network.sent(since, MessageMatcher.HEARTBEAT.inTerm(ledTerm()).and(DELIVERED))) {
+      left.removeIf(node -> node.equals(heartbeat.to()) && confirmed.contains(node));
+    }
     if (!followsLogs() && network.last(YES.answering(APPEND)).isEmpty()) {
       network.sent(since, current.and(DELIVERED)).forEach(packet -> left.remove(packet.to()));
     }

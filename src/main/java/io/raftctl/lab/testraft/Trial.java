@@ -6,14 +6,18 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 import io.raftctl.api.JsonData;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.Rpc;
 import io.raftctl.lab.testraft.wire.Step;
+import io.raftctl.lab.testraft.wire.UnknownFields;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `test-raft`: it starts the nodes, and runs stages until a rule is broken.
@@ -59,6 +63,10 @@ public final class Trial {
   private String situation = "the start";
 
   private boolean hasStarted;
+  private long situationMicros;
+
+  /// Whether the run has ended because its messages cannot be judged.
+  private boolean isDoubtful;
 
   public Trial(Network network, long seed) {
     this.network = network;
@@ -98,7 +106,7 @@ public final class Trial {
   public void run(List<Stage> stages, boolean isDurable, Listener listener)
       throws InterruptedException {
     for (Stage stage : stages) {
-      boolean isSkipped = finding != null || (stage == Stage.RESTARTS && !isDurable);
+      boolean isSkipped = hasEnded() || (stage == Stage.RESTARTS && !isDurable);
       Outcome skipped = new Outcome(stage, Result.SKIPPED, 0, List.of(), Map.of());
       outcomes.add(isSkipped ? skipped : run(stage, listener));
       listener.ended(outcomes.getLast());
@@ -122,12 +130,34 @@ public final class Trial {
           }
         }
       }
+      network.dialect().ambiguity().ifPresent(reason -> endUndecided(reason, missed));
     } catch (Finding broken) {
-      finding = broken;
+      doubt(broken).ifPresentOrElse(reason -> endUndecided(reason, missed), () -> finding = broken);
     }
     Result result =
         finding != null ? Result.FAIL : missed.isEmpty() ? Result.PASS : Result.UNDECIDED;
     return new Outcome(stage, result, network.now() - begin, reached, missed);
+  }
+
+  /// The reason why a finding may not be the program's fault; empty if there is none.
+  private Optional<String> doubt(Finding broken) {
+    Requirement.Teaching rule = broken.rule().teaching().orElse(null);
+    if (rule == null) {
+      return Optional.empty(); // The program has ended, or does not speak the protocol.
+    }
+    return rule.isAboutProgress() && network.isOverloaded(situationMicros)
+        ? Optional.of("this machine is overloaded, so try again when it is idle")
+        : network.dialect().ambiguity();
+  }
+
+  private void endUndecided(String reason, Map<String, String> missed) {
+    isDoubtful = true;
+    missed.put(situation, reason);
+  }
+
+  /// Whether the remaining stages are skipped.
+  public boolean hasEnded() {
+    return finding != null || isDoubtful;
   }
 
   private Schedule prepare(Stage stage, Listener listener) {
@@ -158,6 +188,7 @@ public final class Trial {
 
   private void announce(Stage stage, String title, Listener listener) {
     situation = title;
+    situationMicros = network.now();
     listener.begins(stage, title);
     String text = "Next situation: " + title + ".";
     network.record(
@@ -183,7 +214,7 @@ public final class Trial {
     if (!cluster.followsLogs()) {
       return List.of(
           cluster.followsElections()
-              ? "logs and commits (prevLogIndex, entries, entryTerm, success)"
+              ? "logs and commits " + unknownOf("prevLogIndex", "entries", "entryTerm", "success")
               : "votes, logs and commits (term, voteGranted, and the fields of both requests)");
     }
     List<String> all = new ArrayList<>();
@@ -197,5 +228,12 @@ public final class Trial {
       all.add("votes for older logs (lastLogIndex, lastLogTerm)");
     }
     return all;
+  }
+
+  /// Lists those of the fields that were not recognized, or else all of them.
+  private String unknownOf(String... titles) {
+    UnknownFields fields = network.dialect().unknownFields();
+    List<String> unknown = Stream.of(titles).filter(title -> !fields.isRecognized(title)).toList();
+    return "(" + String.join(", ", unknown.isEmpty() ? List.of(titles) : unknown) + ")";
   }
 }

@@ -11,9 +11,11 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.raftctl.api.JsonData;
+import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Judge;
 import io.raftctl.lab.testraft.network.Call;
 import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Position;
 import io.raftctl.lab.testraft.wire.Rpc;
@@ -39,6 +41,8 @@ public final class TrialEvents {
   private final Network network;
   private final Consumer<JsonObject> page;
   private final Judge judge;
+  private final @Nullable Finding finding;
+  private final long findingMicros;
   private final TreeMap<String, JsonObject> states = new TreeMap<>();
   private final HashSet<Position> appended = new HashSet<>();
   private int stepsLeft;
@@ -48,8 +52,10 @@ public final class TrialEvents {
   /// one.
   private boolean isBroken;
 
-  public TrialEvents(Network network, Consumer<JsonObject> page) {
-    this.network = network;
+  public TrialEvents(Trial trial, Consumer<JsonObject> page) {
+    this.network = trial.network();
+    this.finding = trial.finding();
+    this.findingMicros = trial.findingMicros();
     this.page = page;
     this.judge = new Judge(network.nodes().size(), network.dialect(), network.judge().numbering());
     this.stepsLeft = network.steps().size();
@@ -64,9 +70,16 @@ public final class TrialEvents {
       case Packet packet -> sent(packet);
       case Step.Delivered(_, Packet packet) -> message("receives", packet.to(), packet);
       case Step.Killed(_, String node) -> report(node, "crashes", JsonData.of("up", false));
+      case Step.Answered answer -> emit(answer.note().event());
       case Step.Note note when note.event().containsValue("starts") ->
           started(note.event().getString("node"));
       case Step.Note note -> emit(note.event());
+    }
+    if (finding != null && micros == findingMicros) {
+      String text =
+          "This step breaks the rule %s: %s."
+              .formatted(finding.rule().word(), finding.getMessage());
+      emit(JsonData.of("what", "says").and("text", text));
     }
   }
 
@@ -165,7 +178,8 @@ public final class TrialEvents {
       event.and("message", "heartbeat").and("id", packet.micros()).and("commit", commit(packet));
     } else if (packet.is(YES) && request.is(ENTRIES)) {
       event.put("message", "accepted");
-    } else if (!packet.is(YES) && request.is(APPEND.inTerm(packet.term()))) {
+    } else if (!packet.is(YES.or(MessageMatcher.HEARTBEAT_REPLY))
+        && request.is(APPEND.inTerm(packet.term()))) {
       event.and("message", "rejected").and("id", first.getLast()).and("previous", first);
     }
     if (event.has("message") && stepsLeft < STEPS_WITH_MESSAGES) {

@@ -133,6 +133,23 @@ class TestRaftEndToEndTest {
         Arguments.of(INIT + "sleep 600", 1, "nor answered 'write"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'#!/bin/sh\r', carriage return", "#!/no/python, does not exist: /no/python"})
+  void wrongFirstLineOfAScriptIsNamed(String line, String expected) throws Exception {
+    Path script = Files.writeString(folder.resolve("mine"), line + "\ncat\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+
+    ProcessRun run = run("-n 1", List.of("./mine"));
+
+    run.assertExit(3);
+    assertThat(run.err()).contains("#! line", expected);
+  }
+
+  @Test
+  void failedStartOfJavaIsNoVerdict() throws Exception {
+    order("-n 1", List.of("true")).with("RAFTCTL_JAVA_OPTS", "-Xmx1k").run().assertExit(6);
+  }
+
   @Test
   void longLogKeepsItsEnd() throws Exception {
     ProcessRun run =
@@ -145,7 +162,7 @@ class TestRaftEndToEndTest {
   }
 
   @Test
-  void signalLeavesNoProcess() throws Exception {
+  void signalKeepsTheMessagesAndLeavesNoProcess() throws Exception {
     Process run =
         order(
                 "-n 2",
@@ -163,6 +180,14 @@ class TestRaftEndToEndTest {
     run.destroy();
     run.waitFor();
 
+    assertThat(folder.resolve("err"))
+        .content()
+        .containsPattern("interrupted; its messages are in .*raftctl-test-raft-.*seed was [0-9]+");
+    try (Stream<Path> runs = Files.list(folder.resolve("runs"))) {
+      assertThat(runs.findAny().orElseThrow().resolve("messages.log"))
+          .content()
+          .contains("n0 starts");
+    }
     for (String pid : Files.readAllLines(pids)) {
       Await.until(
           "process " + pid + " is gone",

@@ -39,8 +39,14 @@ class TrialPageBrowserTest {
       assertThat(
               browser.run("return run.worldAt(player.time).nodes[arguments[0]].role", found.node()))
           .isEqualTo("leader");
+      browser.awaitText(".verdict dd.broken:not(:first-of-type)", "AppendEntries");
+      assertThat(browser.run("return document.querySelector('.node.guilty').ariaLabel"))
+          .asString()
+          .startsWith("Node " + found.node())
+          .endsWith("has broken the rule");
       assertThat(browser.consoleWarnings()).isEmpty();
     }
+    assertThat(html).contains("This step breaks the rule own-term-commit: ");
     assertThat(RecordedPage.events(html)).as("explain --from reads it").isNotEmpty();
   }
 }

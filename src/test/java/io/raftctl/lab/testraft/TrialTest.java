@@ -51,7 +51,7 @@ class TrialTest {
   @MethodSource("seeds")
   void rightRaftPassesWithin90Seconds(int seed) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(seed);
-    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES));
+    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES, Trait.ACCEPTED));
     traits.removeIf(_ -> random.nextInt(3) > 0);
     if (traits.contains(Trait.LAZY)) {
       traits.remove(Trait.ONE_ENTRY_AT_A_TIME); // Both together are slower than the clients.
@@ -212,6 +212,51 @@ class TrialTest {
     trial.cluster().settle();
 
     assertThat(trial.network().now()).isGreaterThan(end);
+  }
+
+  @Test
+  void missingProgressOnAnOverloadedMachineIsUndecided() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
+    Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);
+    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+    programs.stall(2_000_000);
+
+    trial.run(List.of(Stage.REPLICATION, Stage.PARTITIONS), false, new Trial.Listener() {});
+
+    assertThat(trial.outcomes())
+        .extracting(Trial.Outcome::result)
+        .containsExactly(Result.PASS, Result.UNDECIDED, Result.SKIPPED);
+    assertThat(trial.outcomes().get(1).missed().values()).anyMatch(it -> it.contains("overloaded"));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SEPARATE_HEARTBEATS", "VOTES_FOR_LEADER", "UNUSED_OK"})
+  void harmlessHabitIsNotAccused(Trait habit) throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(habit, Trait.NO_OP), 5, 300, 1);
+
+    assertThat(trial.verdict())
+        .as("%s %s", trial.finding(), trial.outcomes())
+        .isEqualTo(Result.PASS);
+  }
+
+  @Test
+  void messageWithTwoReadingsIsUndecided() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Trait.UNUSED_OK, Trait.ACCEPTED), 300, 1);
+    Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
+
+    trial.run(List.of(Stage.values()), true, new Trial.Listener() {});
+
+    assertThat(trial.verdict()).isEqualTo(Result.UNDECIDED);
+    assertThat(trial.outcomes().getFirst().missed().values())
+        .anyMatch(it -> it.contains("success could be the field") && it.contains("accepted"));
+  }
+
+  @Test
+  void proofOfAnEarlyCommitHasTheEntryTheConfirmationsAndTheAnswer() throws InterruptedException {
+    Finding finding = SimulatedPrograms.trial(Set.of(Bug.MATCHES_WHOLE_LOG), 5, 300, 1).finding();
+
+    assertThat(finding.proof().toString())
+        .containsSubsequence("entries=[entry", "success=true", " write_ok");
   }
 
   @Test

@@ -6,9 +6,10 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
 import io.raftctl.lab.testraft.wire.Dialect;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Numbering;
 import io.raftctl.lab.testraft.wire.Packet;
-import io.raftctl.lab.testraft.wire.Rpc;
+import io.raftctl.lab.testraft.wire.Position;
 import io.raftctl.lab.testraft.wire.Step;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ public final class Judge {
         case Packet packet -> requested(packet, node(packet.from()));
         case Step.Delivered delivery -> delivered(delivery, node(delivery.packet().to()));
         case Step.Killed kill -> killed(kill, node(kill.node()));
+        case Step.Answered answer -> commits.answered(answer);
         case Step.Note _ -> {}
       }
       return null;
@@ -90,19 +92,23 @@ public final class Judge {
       if (numbering.isKnown()) {
         logs.sent(request, leaders);
         node.log.promise(request, request.rpc().last(), request.term());
-        commits.committed(request, logs.entry(request.term(), numbering.commitIndex(request)));
+        Position committed = logs.entry(request.term(), numbering.commitIndex(request));
+        commits.committed(request, committed, logs.firstSent(request.term(), committed.index()));
       }
     }
   }
 
   private void answered(Packet reply, Node node) {
-    reply.pairWith(node.pairing(reply.to()).pair(reply, dialect.knows(Rpc.Kind.PRE_VOTE_REPLY)));
+    reply.pairWith(node.pairing(reply.to()).pair(reply, dialect));
     if (!reply.answers(VOTE.or(APPEND))) {
       return;
     }
     node.terms.sent(reply);
     long term = reply.request().term();
-    boolean isOfLog = numbering.isKnown() && reply.answers(APPEND.inTerm(term));
+    boolean isOfLog =
+        numbering.isKnown()
+            && !reply.is(MessageMatcher.HEARTBEAT_REPLY)
+            && reply.answers(APPEND.inTerm(term));
     if (reply.is(YES) && reply.answers(VOTE.inTerm(term))) {
       node.terms.voted(reply, term);
       node.log.voted(reply);

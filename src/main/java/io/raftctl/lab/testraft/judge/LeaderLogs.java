@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Follows the entries that each leader has shown, and checks the properties of Figure 3.
 public final class LeaderLogs {
@@ -43,6 +44,12 @@ public final class LeaderLogs {
   Position entry(long term, long index) {
     Shown shown = log(term).get(index);
     return shown == null ? new Position(0, index) : shown.entry;
+  }
+
+  /// The first message in which a leader has shown an entry; null if it has not.
+  @Nullable Packet firstSent(long term, long index) {
+    Shown shown = log(term).get(index);
+    return shown == null ? null : shown.by;
   }
 
   /// The latest entry that a candidate can mean. Some programs count entries in RequestVote and use

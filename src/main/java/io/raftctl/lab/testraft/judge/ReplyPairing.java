@@ -7,8 +7,10 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.PRE_VOTE;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.REPLY;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 
+import io.raftctl.lab.testraft.wire.Dialect;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Rpc;
 import io.raftctl.lab.testraft.wire.Step.Delivered;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -39,14 +41,18 @@ final class ReplyPairing {
     terms.add(packet.is(VOTE.or(APPEND)) ? packet.term() : 0);
   }
 
-  /// @param marksPreVotes whether the replies to PreVote differ from votes
-  List<Delivered> pair(Packet reply, boolean marksPreVotes) {
+  List<Delivered> pair(Packet reply, Dialect dialect) {
     requests.values().removeIf(settled -> settled < reply.micros() - SWAP_MICROS);
     MessageMatcher byKind =
         switch (reply.rpc().kind()) {
           case PRE_VOTE_REPLY -> PRE_VOTE;
-          case VOTE_REPLY -> marksPreVotes ? VOTE : CAMPAIGN;
-          default -> APPEND.or(OTHER);
+          case VOTE_REPLY -> dialect.knows(Rpc.Kind.PRE_VOTE_REPLY) ? VOTE : CAMPAIGN;
+          case HEARTBEAT_REPLY -> MessageMatcher.HEARTBEAT;
+          default ->
+              (dialect.knows(Rpc.Kind.HEARTBEAT_REPLY)
+                      ? APPEND.but(MessageMatcher.HEARTBEAT)
+                      : APPEND)
+                  .or(OTHER);
         };
     MessageMatcher fits =
         reply.inReplyTo() > 0 ? packet -> packet.id() == reply.inReplyTo() : byKind;

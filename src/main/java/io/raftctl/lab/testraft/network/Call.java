@@ -86,7 +86,8 @@ public final class Call {
         result == Result.FAILED ? "refused" : result == Result.UNKNOWN ? "unknown" : "done";
     JsonData event = JsonData.of("what", "finishes").and("outcome", outcome).and("reply", answer);
     String text = "%s > c%d %s".formatted(output.node(), number, answer);
-    steps.add(new Step.Note(micros, text, event.and("call", number)));
+    Step.Note note = new Step.Note(micros, text, event.and("call", number));
+    steps.add(new Step.Answered(output.node(), isDone() && !isRead(), note));
   }
 
   public boolean isAnswered() {

@@ -16,6 +16,7 @@ import io.raftctl.lab.testraft.wire.Numbering;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +36,12 @@ import java.util.stream.IntStream;
 public final class Network {
   private static final long LATENCY_MICROS = 1_000;
   private static final long START_MICROS_MAX = 20_000_000;
+
+  /// The machine is overloaded if one in [#OVERLOAD_ODDS] packets arrives this much later than
+  /// planned.
+  private static final long OVERLOAD_DELAY_MICROS = 50_000;
+
+  private static final int OVERLOAD_ODDS = 4;
   private static final String INIT_CLIENT = "c0";
 
   private record Planned(long micros, Packet packet, boolean isCopy) {}
@@ -62,6 +69,10 @@ public final class Network {
   private final TreeSet<String> awake = new TreeSet<>();
 
   private final TreeSet<String> starting = new TreeSet<>();
+
+  /// Whether each planned arrival was too late, by its time.
+  private final TreeMap<Long, Boolean> arrivals = new TreeMap<>();
+
   private boolean isJudging;
   private long lastMicros;
 
@@ -127,6 +138,12 @@ public final class Network {
 
   public Optional<Packet> last(MessageMatcher kind) {
     return packets.reversed().values().stream().filter(kind).findFirst();
+  }
+
+  /// Whether raftctl has been too slow to carry the messages since a time.
+  public boolean isOverloaded(long sinceMicros) {
+    Collection<Boolean> lateness = arrivals.tailMap(sinceMicros).values();
+    return Collections.frequency(lateness, true) > lateness.size() / OVERLOAD_ODDS;
   }
 
   /// Reads and judges the whole run again, with all that is known about the program now. From the
@@ -213,6 +230,7 @@ public final class Network {
   }
 
   private void arrive(Planned due) {
+    arrivals.put(now(), lastMicros - due.micros > OVERLOAD_DELAY_MICROS);
     if (due.packet.is(due.isCopy ? allowed : allowed.but(DELIVERED))) {
       deliver(due.packet);
     }
@@ -240,7 +258,20 @@ public final class Network {
       // As in Maelstrom, a client ignores a second answer, and one to another request.
       call.answer(output, body, now());
       record(call.steps().getLast());
+      requireMajority(call);
+    }
+  }
+
+  /// The proof also has the first entries that the node has sent since the request, and the
+  /// confirmations that it has got.
+  private void requireMajority(Call call) {
+    try {
       clients.requireMajority(call);
+    } catch (Finding early) {
+      long asked = call.steps().getFirst().micros();
+      throw early
+          .with(sent(asked, MessageMatcher.ENTRIES.from(call.node())).stream().limit(1).toList())
+          .with(judge.commits().confirmationsSince(call.node(), asked));
     }
   }
 

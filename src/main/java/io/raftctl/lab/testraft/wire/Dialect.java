@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -22,7 +23,8 @@ public final class Dialect {
       Pattern.compile("reply|resp|result|reject|fail|success|(ok|res|ack)$");
   private static final Pattern PRE_VOTE = Pattern.compile("pre(request)?(vote|elect)");
   private static final String END = "(req|request|args|rpc)?$";
-  private static final Pattern VOTE = Pattern.compile("((request|pre)votes?|vote(?=req))" + END);
+  private static final Pattern VOTE =
+      Pattern.compile("((request|pre)votes?|vote(?=req)|^msgvote)" + END);
   private static final Pattern APPEND =
       Pattern.compile("(heartbeat|^append|appendentr(y|ies))" + END);
 
@@ -30,6 +32,8 @@ public final class Dialect {
   private final Map<Kind, String> types = new EnumMap<>(Kind.class);
 
   private final FieldNames names;
+  private final UnknownFields unknownFields = new UnknownFields();
+  private final Map<Field, String> ambiguous = new EnumMap<>(Field.class);
   private final Map<String, Set<Field>> fieldsByType = new HashMap<>();
 
   /// The forms of the requests for votes whose names do not say that they are pre-votes.
@@ -46,6 +50,24 @@ public final class Dialect {
 
   public Map<Kind, String> types() {
     return Collections.unmodifiableMap(types);
+  }
+
+  public FieldNames names() {
+    return names;
+  }
+
+  public UnknownFields unknownFields() {
+    return unknownFields;
+  }
+
+  /// Describes a field that has had two different values in one message; empty if none has.
+  public Optional<String> ambiguity() {
+    return ambiguous.entrySet().stream()
+        .findFirst()
+        .map(
+            field ->
+                "%s could be the field %s, so choose one with --names"
+                    .formatted(field.getKey().title, Packet.excerpt(field.getValue())));
   }
 
   public boolean knows(Kind... kinds) {
@@ -66,16 +88,23 @@ public final class Dialect {
 
   /// The entries of a message, as JSON values.
   public List<?> entries(Packet packet) {
-    return new Fields(packet.body(), names).entries();
+    return new Fields(EtcdMessages.translate(packet.body()), names).entries();
   }
 
   public Rpc read(JsonObject body) {
-    Fields fields = new Fields(body, names);
+    Fields fields = new Fields(EtcdMessages.translate(body), names);
     Set<Field> usual = fieldsByType.computeIfAbsent(fields.type, _ -> new LinkedHashSet<>());
     usual.addAll(fields.values.keySet());
     Kind kind = kind(fields, usual, body.getLong("in_reply_to") > 0);
     if (kind != Kind.OTHER) {
       types.putIfAbsent(kind, fields.type);
+      fields.ambiguous.forEach(ambiguous::putIfAbsent);
+      ambiguous.remove(Field.ENTRY_TERM); // Only entries have this field.
+    }
+    if (!Fields.OF_CLIENT.matcher(fields.type).matches()) {
+      Object entry = fields.entries().isEmpty() ? "" : fields.entries().getFirst();
+      JsonObject first = entry instanceof JsonObject object ? object : new JsonObject();
+      unknownFields.add(body, fields, new Fields(first, names));
     }
     return new Rpc(
         kind,
@@ -121,11 +150,13 @@ public final class Dialect {
   /// Many kinds of replies have the field `success`. Unless their names tell them apart, the first
   /// kind before any leader is the vote, and the first one after it answers AppendEntries.
   private Kind reply(Fields fields, Set<Field> usual, Kind vote) {
+    String type = FieldNames.plain(fields.type);
     Set<Field> present = fields.isAnswer() ? fields.values.keySet() : usual;
     if (present.contains(Field.GRANTED) || !present.contains(Field.SUCCESS)) {
-      return present.contains(Field.GRANTED) ? vote : Kind.OTHER;
+      return present.contains(Field.GRANTED)
+          ? vote
+          : type.contains("heartbeat") ? Kind.HEARTBEAT_REPLY : Kind.OTHER;
     }
-    String type = FieldNames.plain(fields.type);
     boolean isElection = knows(Kind.VOTE) && !knows(Kind.APPEND);
     String ofVotes = types.getOrDefault(Kind.VOTE_REPLY, isElection ? fields.type : "");
     if (type.contains("vote") || (fields.type.equals(ofVotes) && !usual.contains(Field.GRANTED))) {

@@ -1,12 +1,15 @@
 package io.raftctl.lab.testraft.wire;
 
+import java.util.List;
+
 /// A field of the RPCs, with its usual spellings. Case, `_` and `-` do not count in a name.
 enum Field {
   TERM("term", "(current|candidate|leader)?term(id|number)?"),
   LAST_INDEX("lastLogIndex", "last(log)?(entry)?(index|idx)|log(length|len)"),
   LAST_TERM("lastLogTerm", "last(log)?(entry)?term|logterm"),
   GRANTED("voteGranted", "(is)?(pre)?(vote)?grant(ed)?|vote"),
-  PREVIOUS_INDEX("prevLogIndex", "prev(ious)?(log)?(entry)?(index|idx)|prefix(length|len)"),
+  PREVIOUS_INDEX(
+      "prevLogIndex", "prev(ious)?(log)?(entry)?(index|idx)|prevlogentry|prefix(length|len)"),
   PREVIOUS_TERM("prevLogTerm", "prev(ious)?(log)?(entry)?term|prefixterm"),
   ENTRIES("entries", "(log)?entries|logs|suffix"),
   ENTRY_TERM("entryTerm", "(entry)?term(id|number)?"),
@@ -21,5 +24,14 @@ enum Field {
   Field(String title, String spellings) {
     this.title = title;
     this.spellings = spellings;
+  }
+
+  /// Whether a JSON value has the type of this field.
+  boolean fits(Object value) {
+    return switch (this) {
+      case GRANTED, SUCCESS, PRE_VOTE -> value instanceof Boolean;
+      case ENTRIES -> value instanceof List;
+      default -> value instanceof Number;
+    };
   }
 }

@@ -1,30 +1,65 @@
 package io.raftctl.lab.testraft.wire;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The names that a program gives the fields of Figure 2.
 public final class FieldNames {
-  private final Map<String, List<String>> given = new HashMap<>();
+  /// `FIELD = NAME`, also with `:` or an arrow.
+  private static final Pattern LINE = Pattern.compile("([\\w.-]+?)\\s*(?:[-=]>|[=:])\\s*(.+)");
+
+  private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_.$-]+");
+
+  /// The user's names of each field, as they were typed.
+  private final Map<Field, List<String>> given = new EnumMap<>(Field.class);
+
   private final Map<String, List<Field>> known = new HashMap<>();
 
-  /// @param text lines such as `prevLogIndex = before`. Other fields keep their usual spellings
+  /// @param text lines such as `prevLogIndex = before`, in either order, or the same in JSON or
+  ///   YAML. Commas separate several names. Other fields keep their usual spellings
   /// @throws IllegalArgumentException if a line is wrong
   public FieldNames(String text) {
-    List<String> titles = Stream.of(Field.values()).map(field -> field.title).toList();
-    for (String line : text.lines().map(raw -> raw.replaceFirst("#.*", "").strip()).toList()) {
-      String[] parts = line.split("\\s*[=:]\\s*", -1);
-      if (parts.length == 2 && titles.contains(parts[0]) && parts[1].matches("[^\\s,]+")) {
-        given.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(plain(parts[1]));
-      } else if (!line.isEmpty()) {
-        String advice = "write one FIELD = NAME a line, with one of " + String.join(", ", titles);
-        throw new IllegalArgumentException("wrong line '" + Packet.excerpt(line) + "'; " + advice);
+    // A comma before the next field ends a line of JSON.
+    String lines = text.replaceAll("(#|//).*", "").replaceAll(",(?=\\s*\"[^\"\n]*\"\\s*:)", "\n");
+    for (String line : lines.lines().toList()) {
+      String bare = line.replaceAll("[\"'`{}\\[\\];]", "").strip();
+      if (!bare.isEmpty() && !add(bare)) {
+        List<String> titles = Stream.of(Field.values()).map(field -> field.title).toList();
+        throw new IllegalArgumentException(
+            "wrong line '%s'; write one FIELD = NAME per line, with one of %s"
+                .formatted(Packet.excerpt(line.strip()), String.join(", ", titles)));
       }
     }
+  }
+
+  /// Returns false if the line is wrong.
+  private boolean add(String line) {
+    Matcher sides = LINE.matcher(line);
+    if (!sides.matches()) {
+      return false;
+    }
+    boolean isReversed = titled(sides.group(1)).isEmpty();
+    Optional<Field> field = titled(sides.group(isReversed ? 2 : 1).replace(",", ""));
+    List<String> names = List.of(sides.group(isReversed ? 1 : 2).split("\\s*,\\s*"));
+    if (field.isEmpty() || !names.stream().allMatch(NAME.asMatchPredicate())) {
+      return false;
+    }
+    given.computeIfAbsent(field.get(), _ -> new ArrayList<>()).addAll(names);
+    return true;
+  }
+
+  private static Optional<Field> titled(String name) {
+    return Stream.of(Field.values())
+        .filter(field -> plain(field.title).equals(plain(name)))
+        .findFirst();
   }
 
   /// The fields that a name may stand for.
@@ -34,9 +69,23 @@ public final class FieldNames {
   }
 
   private boolean isName(Field field, String name) {
-    boolean isUsual =
-        name.matches(field.spellings) || (field == Field.ENTRY_TERM && isName(Field.TERM, name));
-    return given.containsKey(field.title) ? given.get(field.title).contains(name) : isUsual;
+    List<String> own = given.get(field);
+    if (own != null) {
+      return own.stream().map(FieldNames::plain).anyMatch(name::equals);
+    }
+    return name.matches(field.spellings) || (field == Field.ENTRY_TERM && isName(Field.TERM, name));
+  }
+
+  /// The user's lines whose names no message has had so far.
+  public List<String> unused() {
+    List<String> seen = known.keySet().stream().map(FieldNames::plain).toList();
+    List<String> lines = new ArrayList<>();
+    given.forEach(
+        (field, names) ->
+            names.stream()
+                .filter(name -> !seen.contains(plain(name)))
+                .forEach(name -> lines.add(field.title + " = " + name)));
+    return lines;
   }
 
   static String plain(String name) {

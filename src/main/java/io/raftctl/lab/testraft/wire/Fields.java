@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -14,9 +15,25 @@ final class Fields {
   static final Pattern OF_CLIENT = Pattern.compile("(read|write|cas)(_ok)?|error");
   private static final int DEPTH_MAX = 3;
   private static final List<String> TYPES = List.of("type", "kind", "rpc", "method", "msgtype");
+  private static final List<String> ENVELOPE = List.of("msgid", "inreplyto");
   private static final List<Object> ZEROS = List.of(0, false, "", List.of());
 
+  /// The place of a field's value.
+  private record Source(String name, int depth) {
+    boolean isNameOf(Field field) {
+      return FieldNames.plain(name).equals(FieldNames.plain(field.title));
+    }
+  }
+
   private final FieldNames names;
+  private final Map<Field, Source> sources = new EnumMap<>(Field.class);
+
+  /// The fields that have two readings, each with both names.
+  final Map<Field, String> ambiguous = new EnumMap<>(Field.class);
+
+  /// The values that are no field of Figure 2, by their names.
+  final Map<String, Object> unknown = new TreeMap<>();
+
   final Map<Field, Object> values = new EnumMap<>(Field.class);
 
   /// The type as the program writes it, and the names of all fields that are true.
@@ -36,7 +53,7 @@ final class Fields {
 
   private void collect(JsonObject json, String parent, int depth) {
     for (String name : json.keySet()) {
-      add(parent, FieldNames.plain(name), Objects.requireNonNullElse(json.get(name), ""));
+      add(parent, new Source(name, depth), Objects.requireNonNullElse(json.get(name), ""));
     }
     for (String name : json.keySet()) {
       if (json.get(name) instanceof JsonObject inner && depth < DEPTH_MAX) {
@@ -46,7 +63,8 @@ final class Fields {
     }
   }
 
-  private void add(String parent, String name, Object value) {
+  private void add(String parent, Source source, Object value) {
+    String name = FieldNames.plain(source.name);
     // The type of a client's request inside an RPC is not the type of the message.
     if (TYPES.contains(name) && (parent.isEmpty() || !OF_CLIENT.matcher("" + value).matches())) {
       type = (type + " " + value).strip();
@@ -57,17 +75,33 @@ final class Fields {
       values.put(Field.PRE_VOTE, true);
     }
     hasSnapshot |= (name.contains("snap") || name.contains("included")) && !ZEROS.contains(value);
-    Stream.concat(names.fields(name).stream(), names.fields(parent + name).stream())
-        .filter(field -> fits(field, value))
-        .forEach(field -> values.putIfAbsent(field, value));
+    List<Field> meant =
+        Stream.concat(names.fields(name).stream(), names.fields(parent + name).stream())
+            .filter(field -> field.fits(value))
+            .toList();
+    meant.forEach(field -> choose(field, source, value));
+    if (meant.isEmpty() && !TYPES.contains(name) && !ENVELOPE.contains(name)) {
+      unknown.put(source.name, value);
+    }
   }
 
-  private static boolean fits(Field field, Object value) {
-    return switch (field) {
-      case GRANTED, SUCCESS, PRE_VOTE -> value instanceof Boolean;
-      case ENTRIES -> value instanceof List;
-      default -> value instanceof Number;
-    };
+  /// If several names of one object fit a field, the name of Figure 2 wins, and then a value that
+  /// is not an unused zero. A flag that is false may be in use, so two different flags are
+  /// ambiguous.
+  private void choose(Field field, Source source, Object value) {
+    Source rival = sources.get(field);
+    if (rival != null && (rival.depth != source.depth || rival.isNameOf(field))) {
+      return;
+    }
+    Object old = values.get(field);
+    boolean isFlag = value instanceof Boolean;
+    if (rival == null || source.isNameOf(field) || (!isFlag && ZEROS.contains(old))) {
+      sources.put(field, source);
+      values.put(field, value);
+      ambiguous.remove(field);
+    } else if (!value.equals(old) && (isFlag || !ZEROS.contains(value))) {
+      ambiguous.put(field, rival.name + " or " + source.name);
+    }
   }
 
   boolean has(Field field) {

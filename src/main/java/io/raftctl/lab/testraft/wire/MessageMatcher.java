@@ -14,6 +14,11 @@ public interface MessageMatcher extends Predicate<Packet> {
   MessageMatcher CAMPAIGN = VOTE.or(PRE_VOTE);
   MessageMatcher APPEND = packet -> packet.rpc().kind() == Rpc.Kind.APPEND;
   MessageMatcher ENTRIES = packet -> packet.rpc().log().size() > 1;
+
+  /// A heartbeat of its own type, which names no entry.
+  MessageMatcher HEARTBEAT = APPEND.and(packet -> packet.rpc().log().isEmpty());
+
+  MessageMatcher HEARTBEAT_REPLY = packet -> packet.rpc().kind() == Rpc.Kind.HEARTBEAT_REPLY;
   MessageMatcher OTHER = packet -> packet.rpc().kind() == Rpc.Kind.OTHER;
   MessageMatcher REPLY = ALL.but(CAMPAIGN).but(APPEND).but(OTHER);
   MessageMatcher YES = REPLY.and(packet -> packet.rpc().isYes());

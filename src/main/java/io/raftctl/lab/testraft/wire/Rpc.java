@@ -27,6 +27,8 @@ public record Rpc(
     VOTE_REPLY("reply to RequestVote"),
     APPEND("AppendEntries"),
     APPEND_REPLY("reply to AppendEntries"),
+    /// The reply to a heartbeat of its own type, which confirms no entries.
+    HEARTBEAT_REPLY("reply to a heartbeat"),
     /// Such as a snapshot, or a client's request on its way to the leader.
     OTHER("unknown message");
 
@@ -64,7 +66,7 @@ public record Rpc(
           case PRE_VOTE_REPLY, VOTE_REPLY -> " voteGranted=" + isYes;
           case APPEND -> firstEntry("prevLog") + " entries=" + shown + committed;
           case APPEND_REPLY -> " success=" + isYes;
-          case OTHER -> "";
+          case HEARTBEAT_REPLY, OTHER -> "";
         };
     return kind.title + " term=" + term + fields;
   }

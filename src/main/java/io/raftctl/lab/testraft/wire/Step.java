@@ -3,7 +3,7 @@ package io.raftctl.lab.testraft.wire;
 import com.grack.nanojson.JsonObject;
 
 /// Something that has happened in a run. Its `toString` is a line of a proof.
-public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.Note {
+public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.Answered, Step.Note {
   /// The time since the start of the run. No two steps have the same time.
   long micros();
 
@@ -22,6 +22,21 @@ public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.N
     @Override
     public String toString() {
       return node + " is killed";
+    }
+  }
+
+  /// A node's answer to a client.
+  ///
+  /// @param isWrite whether it acknowledges a write
+  record Answered(String node, boolean isWrite, Note note) implements Step {
+    @Override
+    public long micros() {
+      return note.micros;
+    }
+
+    @Override
+    public String toString() {
+      return note.text;
     }
   }
 

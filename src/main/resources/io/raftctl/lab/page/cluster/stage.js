@@ -131,12 +131,14 @@ function drawBody(node, time, size, {all, voters}, width) {
     left = clamp((node.due - time) / run.longest, 0, 1);
   const side = hasSideLabels(all.length, width) ? Math.sign(Math.round((at.x - width / 2) / size)) : 0,
     aside = {x: side * (size + 16), style: `text-anchor:${['end', 'middle', 'start'][side + 1]}`};
+  // The report of `test-raft` marks the node of its finding, from the step that proves it.
+  const isGuilty = node.id === data.guilty && time >= data.stop;
   set(body.group, {
     ...choosable(name),
     transform: `translate(${at.x} ${at.y})`,
-    class: `node ${is}${chosen === name ? ' chosen' : ''}`,
+    class: `node ${is}${chosen === name ? ' chosen' : ''}${isGuilty ? ' guilty' : ''}`,
     style: `--term:${colour(node.term)};--ink:${ink(node.term)}`,
-    'aria-label': `Node ${node.id}, ${stateName(node)}, term ${node.term}`,
+    'aria-label': `Node ${node.id}, ${stateName(node)}, term ${node.term}${isGuilty ? ', has broken the rule' : ''}`,
     'aria-pressed': chosen === name,
   });
   write(body.tip, meanings(is).join());

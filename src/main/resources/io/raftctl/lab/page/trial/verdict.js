@@ -7,7 +7,8 @@ for (const [label, text] of data.facts) {
     term = put(verdict, 'dt', Number.isNaN(seconds) ? label : '', label === 'fail' ? 'broken' : '');
   // The label of a message is its time, rounded to milliseconds.
   if (!Number.isNaN(seconds)) put(term, 'button', label).onclick = () => jump(seconds * 1e6 + 500);
-  put(verdict, 'dd', text);
+  // The last message of a proof is the one that breaks the rule.
+  put(verdict, 'dd', text, Math.abs(seconds * 1e6 - data.stop) <= 500 ? 'broken' : '');
 }
 if (data.facts[0][0] === 'fail') data.marks = [{at: data.stop}];
 if (!address.has('t')) jump(data.stop);

@@ -5,6 +5,7 @@ public enum Bug {
   SECOND_VOTE("one-vote"),
   NO_OWN_VOTE("one-vote"),
   HEARTBEAT_CLEARS_VOTE("one-vote"),
+  YIELDING_CLEARS_VOTE("one-vote"),
   SMALL_MAJORITY("majority-vote"),
   COUNTS_VOTE_TWICE("majority-vote"),
   COUNTS_OLD_VOTES("reply-term"),

@@ -105,7 +105,15 @@ final class SampleRaft {
       if (has(Trait.EMPTY_HEARTBEATS) || has(Bug.COMMITS_WITHOUT_MINIMUM)) {
         peers.forEach(peer -> replicate(peer, 0));
       }
-      peers.forEach(this::replicate);
+      peers.forEach(this::sendHeartbeat);
+    }
+  }
+
+  private void sendHeartbeat(String peer) {
+    if (has(Trait.SEPARATE_HEARTBEATS) && matchIndex.get(peer) == lastIndex()) {
+      send(peer, JsonData.of("type", "heartbeat").and("leader_commit", commitIndex));
+    } else {
+      replicate(peer);
     }
   }
 
@@ -165,6 +173,7 @@ final class SampleRaft {
       case "request_vote_res" ->
           onVote(from, body, NodeRole.CANDIDATE, has(Bug.COUNTS_OLD_VOTES) ? theirs : term);
       case "append_entries", "install_snapshot" -> reply(from, body, onLeader(from, body));
+      case "heartbeat" -> reply(from, body, onHeartbeat(from, body));
       default -> onConfirmation(from, body);
     }
   }
@@ -252,17 +261,38 @@ final class SampleRaft {
   }
 
   private JsonData onLeader(String from, JsonObject body) {
-    if (body.getInt("term") < term && !has(Bug.ACCEPTS_OLD_TERM)) {
-      return JsonData.of("success", false).and("retry_at", lastIndex() + 1);
+    boolean isOld = body.getInt("term") < term && !has(Bug.ACCEPTS_OLD_TERM);
+    JsonData result = JsonData.of("success", false).and("retry_at", lastIndex() + 1);
+    if (!isOld) {
+      follow(from);
+      result = body.getString("type").equals("append_entries") ? append(body) : install(body);
+    }
+    JsonData reply = has(Trait.UNUSED_OK) ? JsonData.of("ok", false) : JsonData.of("term", term);
+    reply.putAll(result);
+    return reply;
+  }
+
+  private JsonData onHeartbeat(String from, JsonObject body) {
+    if (body.getInt("term") == term) {
+      follow(from);
+      commit(body.getInt("leader_commit"));
+    }
+    return JsonData.of("term", term);
+  }
+
+  private void follow(String newLeader) {
+    boolean yields = role == NodeRole.CANDIDATE;
+    if (has(Bug.HEARTBEAT_CLEARS_VOTE) || (yields && has(Bug.YIELDING_CLEARS_VOTE))) {
+      votedFor = "";
+    } else if (has(Trait.VOTES_FOR_LEADER)) {
+      votedFor = newLeader;
     }
     stepDown();
-    leader = from;
+    leader = newLeader;
     leaderSeenMicros = now;
-    votedFor = has(Bug.HEARTBEAT_CLEARS_VOTE) ? "" : votedFor;
     if (!has(Bug.HEARTBEAT_KEEPS_TIMER)) {
       resetTimer();
     }
-    return body.getString("type").equals("append_entries") ? append(body) : install(body);
   }
 
   private JsonData append(JsonObject body) {
@@ -349,6 +379,9 @@ final class SampleRaft {
     if (has(Trait.STEPS_DOWN_EARLY)
         && (has(Trait.NO_IN_REPLY_TO) || answered.add(body.getInt("in_reply_to")))) {
       electionMicros = now + timeoutMicros;
+    }
+    if (body.getString("type").equals("heartbeat_res")) {
+      return;
     }
     int next = nextIndex.get(from);
     int match = matchIndex.get(from);

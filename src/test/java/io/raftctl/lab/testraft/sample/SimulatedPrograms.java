@@ -27,6 +27,7 @@ public final class SimulatedPrograms implements Programs {
   private final PriorityQueue<Line> lines =
       new PriorityQueue<>(Comparator.comparingLong(Line::micros).thenComparingLong(Line::number));
   private final Map<String, Long> silentUntil = new TreeMap<>();
+  private long stallMicros;
   private long now;
   private long count;
 
@@ -51,6 +52,11 @@ public final class SimulatedPrograms implements Programs {
   /// Keeps back all that a node prints after `init_ok` until a time, as a slow start does.
   public void delayOutput(String node, long untilMicros) {
     silentUntil.put(node, untilMicros);
+  }
+
+  /// Makes each wait that runs out end this much too late, as on an overloaded machine.
+  public void stall(long micros) {
+    stallMicros = micros;
   }
 
   @Override
@@ -95,6 +101,7 @@ public final class SimulatedPrograms implements Programs {
           running.values().stream().mapToLong(SampleRaft::dueMicros).reduce(lineMicros, Math::min);
       now = Math.max(now, Math.min(due, untilMicros));
       if (due > untilMicros) {
+        now += stallMicros;
         return null;
       }
       if (due < lineMicros) {

@@ -61,6 +61,9 @@ record Spelling(Set<? extends Enum<?>> traits) {
   }
 
   private String name(String field) {
+    if (field.equals("success") && traits.contains(Trait.ACCEPTED)) {
+      return "accepted";
+    }
     boolean isPascal = traits.contains(Trait.PASCAL_CASE);
     if (!isPascal && !traits.contains(Trait.CAMEL_CASE)) {
       return own(field);

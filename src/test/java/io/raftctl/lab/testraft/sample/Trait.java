@@ -33,6 +33,14 @@ public enum Trait {
   /// The fields stand in an object `payload`.
   NESTED,
   EMPTY_HEARTBEATS,
+  /// A follower that has confirmed the whole log gets heartbeats of their own type, as in etcd.
+  SEPARATE_HEARTBEATS,
+  /// A node records its leader as its vote.
+  VOTES_FOR_LEADER,
+  /// Each reply to AppendEntries has a field `ok` that is always false.
+  UNUSED_OK,
+  /// The field `success` is called `accepted`.
+  ACCEPTED,
   /// A new leader begins with its last entry, not after it.
   REPEATS_LAST_ENTRY,
   /// All names are written backwards, so that nothing is recognized.
