@@ -87,7 +87,7 @@ public final class ClusterRegistry {
     for (RunningCluster running : RunningCluster.all()) {
       ClusterDescription cluster = running.description();
       if (cluster.detached()
-          && running.registry().equals(this)
+          && isRegistryOf(running)
           && clusters.stream().noneMatch(it -> it.cluster().equals(cluster.cluster()))) {
         remember(cluster);
         clusters.add(cluster);
@@ -128,7 +128,7 @@ public final class ClusterRegistry {
     if (found.isEmpty()) {
       for (RunningCluster running : RunningCluster.all()) {
         boolean isNamed = running.description().name().equals(nameOrDirectory);
-        if (running.startedIn().equals(directory) || (isNamed && running.registry().equals(this))) {
+        if (running.startedIn().equals(directory) || (isNamed && isRegistryOf(running))) {
           found.add(running.description());
         }
       }
@@ -155,6 +155,10 @@ public final class ClusterRegistry {
             return 0; // The next call tries again.
           }
         });
+  }
+
+  private boolean isRegistryOf(RunningCluster running) {
+    return running.registry().folder.equals(folder);
   }
 
   private static boolean clearIfAbandoned(ClusterDirectory directory) {
