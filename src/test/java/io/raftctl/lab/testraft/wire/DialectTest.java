@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DialectTest {
   private static final String APPEND =
-      "{'type':'append_entries','term':2,'leader_id':7,'prev_slot':4,'prev_log_term':1,'entries':[{'epoch':2}],'leader_commit':3}";
+      "{'type':'append_entries','term':2,'leader_id':7,'prev_slot':4,'prev_log_term':1,"
+          + "'entries':[{'epoch':2}],'leader_commit':3}";
 
   private static Rpc read(Dialect dialect, String json) {
     return dialect.read(Json.object(json.replace('\'', '"')));
@@ -24,16 +25,17 @@ class DialectTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'type':3,'index':4,'logTerm':1,'commit':3 | AppendEntries term=2 prevLogIndex=4 prevLogTerm=1
-          'type':'MsgVote','index':4,'logTerm':1    | RequestVote term=2 lastLogIndex=4 lastLogTerm=1
-          'type':6,'reject':false                   | reply to RequestVote term=2 voteGranted=true
-          'type':18,'reject':true                   | reply to PreVote term=2 voteGranted=false
-          'msg_type':'MsgAppendResponse','index':5  | reply to AppendEntries term=2 success=true
-          'type':4,'index':5,'reject':true          | reply to AppendEntries term=2 success=false
-          'type':4,'index':0,'reject':false         | reply to AppendEntries term=2 success=false
-          'type':8,'index':0,'commit':3             | AppendEntries term=2 entries=[] leaderCommit=3
-          'type':9,'reject':false                   | reply to a heartbeat term=2
-          'type':2,'entries':[{'Term':0}]           | unknown message term=2
+          'type':3,'index':4,'logTerm':1,'commit':3 | \
+            AppendEntries term=2 prevLogIndex=4 prevLogTerm=1
+          'type':'MsgVote','index':4,'logTerm':1 | RequestVote term=2 lastLogIndex=4 lastLogTerm=1
+          'type':6,'reject':false | reply to RequestVote term=2 voteGranted=true
+          'type':18,'reject':true | reply to PreVote term=2 voteGranted=false
+          'msg_type':'MsgAppendResponse','index':5 | reply to AppendEntries term=2 success=true
+          'type':4,'index':5,'reject':true | reply to AppendEntries term=2 success=false
+          'type':4,'index':0,'reject':false | reply to AppendEntries term=2 success=false
+          'type':8,'index':0,'commit':3 | AppendEntries term=2 entries=[] leaderCommit=3
+          'type':9,'reject':false | reply to a heartbeat term=2
+          'type':2,'entries':[{'Term':0}] | unknown message term=2
           """)
   void fieldsOfEtcdsMessagesAreReadByTheirType(String fields, String meaning) {
     Dialect dialect = new Dialect(new FieldNames(""));
