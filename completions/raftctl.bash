@@ -394,8 +394,8 @@ function _picocli_raftctl_testraft() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--durable' '--open'"
-  local arg_opts="'-o' '--output' '--stage' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
+  local flag_opts="'-h' '--help' '--race' '--durable' '--open'"
+  local arg_opts="'-o' '--output' '--lab' '--stage' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
   local FORMAT_option_args=("text" "json") # --output values
   local STAGE_option_args=("election" "replication" "partitions" "unreliable" "restarts") # --stage values
   local LANGUAGE_option_args=("python" "java" "go") # --new values
@@ -406,6 +406,12 @@ function _picocli_raftctl_testraft() {
     '-o'|'--output')
       local IFS=$'\n'
       COMPREPLY=( $( compReplyArray "${FORMAT_option_args[@]}" ) )
+      return $?
+      ;;
+    '--lab')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
       return $?
       ;;
     '--stage')

@@ -32,6 +32,8 @@ complete -c raftctl -n '__raftctl_runs learn' -F -a 'ls show elections split-vot
 complete -c raftctl -n __fish_use_subcommand -a test-raft -d 'Test your own Raft, and name the rule that it breaks'
 complete -c raftctl -n '__raftctl_runs test-raft' -s h -l help -d 'Show this help.'
 complete -c raftctl -n '__raftctl_runs test-raft' -s o -l output -x -a 'text json' -d 'Output format: text or json (default: text).'
+complete -c raftctl -n '__raftctl_runs test-raft' -l lab -x -a '(__fish_complete_directories)' -d 'Test the solution of MIT'\''s Raft lab in this folder.'
+complete -c raftctl -n '__raftctl_runs test-raft' -l race -d 'With --lab: use Go'\''s race detector.'
 complete -c raftctl -n '__raftctl_runs test-raft' -l stage -x -a 'election replication partitions unreliable restarts' -d 'Run only this stage.'
 complete -c raftctl -n '__raftctl_runs test-raft' -s n -l nodes -x -d 'Number of nodes, from 1 to 9 (default: 5).'
 complete -c raftctl -n '__raftctl_runs test-raft' -l durable -d 'The program keeps its state in RAFTCTL_DATA_DIR, so restart nodes too.'

@@ -28,14 +28,15 @@ class ReadmeEndToEndTest {
   /// For all commands together. Those of the tour take minutes beside other tests.
   private static final Duration ALL_MAX = Duration.ofMinutes(12);
 
-  /// These need packages, containers, proxies or other systems, or describe a format or a browser.
-  /// Other tests cover them.
+  /// These need packages, containers, proxies, other systems or a solution of a lab, or describe a
+  /// format or a browser. Other tests cover them.
   private static final List<String> WITHOUT_SESSION =
       List.of(
           "docker.md",
           "events.md",
           "install.md",
           "lessons.md",
+          "mit-lab.md",
           "pages.md",
           "proxies.md",
           "systems.md");

@@ -13,6 +13,7 @@ import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.mit.LabModule;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.network.Processes;
 import io.raftctl.lab.testraft.wire.FieldNames;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -35,6 +37,10 @@ public final class TestRaftCommand extends Subcommand {
 
   private final ChildCommand command =
       new ChildCommand(syntax, 0, "The program that is one node, after --.");
+  private final OptionSpec lab =
+      syntax.naming(
+          "folder", "--lab", "DIR", "Test the solution of MIT's Raft lab in this folder.");
+  private final OptionSpec race = syntax.flag("--race", "With --lab: use Go's race detector.");
   private final OptionSpec stage =
       choice("--stage", "STAGE", Stage.values(), "Run only this stage.");
   private final OptionSpec nodes =
@@ -73,6 +79,7 @@ public final class TestRaftCommand extends Subcommand {
     Test your own Raft, and name the rule that it breaks.
 
     The program reads and prints JSON lines, in the protocol of Maelstrom's workload lin-kv.
+    With --lab, raftctl builds a solution of MIT's lab (6.824, 6.5840) as it is.
     The stages are election, replication, partitions, unreliable and restarts.
     docs/learn/your-raft.md walks through them.
 
@@ -89,12 +96,18 @@ public final class TestRaftCommand extends Subcommand {
   public ExitCode run(Report report) throws IOException, InterruptedException {
     List<String> words = command.words();
     Starter language = starter.getValue();
-    if (words.isEmpty() == (language == null)) {
+    if (Stream.of(!words.isEmpty(), language != null, lab.getValue() != null)
+            .filter(given -> given)
+            .count()
+        != 1) {
       return report.misused(
-          "test-raft needs either a program or --new",
+          "test-raft needs one of a program, --lab and --new",
           "for example: raftctl test-raft -- python3 my_raft.py");
     }
-    if (stage.getValue() == Stage.RESTARTS && !Options.isSet(durable)) {
+    if (Options.isSet(race) && lab.getValue() == null) {
+      return report.misused("--race needs --lab", "build your own program with its race detector");
+    }
+    if (stage.getValue() == Stage.RESTARTS && !isDurable()) {
       return report.misused(
           "--stage restarts needs --durable",
           "add it if the program keeps its state in RAFTCTL_DATA_DIR");
@@ -108,6 +121,8 @@ public final class TestRaftCommand extends Subcommand {
     FieldNames fields = fieldNames(report);
     PageFile file = PageFile.of(directory, page);
     Path folder = newFolder(directory);
+    UserProgram program =
+        words.isEmpty() ? labProgram(folder, report) : new UserProgram(words, Map.of(), directory);
     long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
     Stage only = stage.getValue();
     // A signal ends this process only after the messages are written.
@@ -118,13 +133,12 @@ public final class TestRaftCommand extends Subcommand {
             () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
     var _ = atExit.set();
     try {
-      Processes processes = new Processes(new UserProgram(words, Map.of(), directory), folder);
+      Processes processes = new Processes(program, folder);
       Trial trial =
           new Trial(new Network(Options.valueOr(nodes, NODES), processes, fields), chosen);
       TrialReport output = new TrialReport(report, trial, folder);
       try (processes) {
-        trial.run(
-            only == null ? List.of(Stage.values()) : List.of(only), Options.isSet(durable), output);
+        trial.run(only == null ? List.of(Stage.values()) : List.of(only), isDurable(), output);
       } catch (ClusterException e) {
         return report.finish(output.fail(e.problem()), output::writeMessages);
       } finally {
@@ -134,6 +148,27 @@ public final class TestRaftCommand extends Subcommand {
     } finally {
       written.complete(null);
       var _ = atExit.unset();
+    }
+  }
+
+  private boolean isDurable() {
+    return Options.isSet(durable) || lab.getValue() != null;
+  }
+
+  /// The nodes run in the folder of their program, so that files which they write stay in the run's
+  /// folder.
+  private UserProgram labProgram(Path folder, Report report)
+      throws IOException, InterruptedException {
+    Path sources = report.console().directory().resolve(lab.<String>getValue());
+    report.console().showProgress("building the lab ...");
+    try {
+      Path program = LabModule.build(sources, folder, Options.isSet(race));
+      return new UserProgram(
+          List.of(program.toString()),
+          Map.of("GORACE", "halt_on_error=1"),
+          program.resolveSibling("."));
+    } finally {
+      report.console().showProgress("");
     }
   }
 

@@ -70,6 +70,7 @@ public final class TrialEvents {
       case Packet packet -> sent(packet);
       case Step.Delivered(_, Packet packet) -> message("receives", packet.to(), packet);
       case Step.Killed(_, String node) -> report(node, "crashes", JsonData.of("up", false));
+      case Step.Applied _ -> {}
       case Step.Answered answer -> emit(answer.note().event());
       case Step.Note note when note.event().containsValue("starts") ->
           started(note.event().getString("node"));

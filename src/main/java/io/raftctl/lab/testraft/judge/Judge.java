@@ -30,6 +30,7 @@ public final class Judge {
   private final Leaders leaders;
   private final LeaderLogs logs;
   private final CommitRules commits;
+  private final AppliedCommands appliedCommands = new AppliedCommands();
   private final Dialect dialect;
   private final TreeMap<String, Node> nodes = new TreeMap<>();
 
@@ -72,6 +73,7 @@ public final class Judge {
         case Step.Delivered delivery -> delivered(delivery, node(delivery.packet().to()));
         case Step.Killed kill -> killed(kill, node(kill.node()));
         case Step.Answered answer -> commits.answered(answer);
+        case Step.Applied command -> appliedCommands.applied(command);
         case Step.Note _ -> {}
       }
       return null;
@@ -127,7 +129,8 @@ public final class Judge {
     node.log.delivered(step);
   }
 
-  private static void killed(Step step, Node node) {
+  private void killed(Step.Killed step, Node node) {
+    appliedCommands.killed(step.node());
     node.terms.killed(step);
     node.log.killed(step);
     node.pairings.clear();

@@ -249,6 +249,8 @@ public final class Network {
       programs.write(from, line);
     } else if (nodes.contains(to)) {
       plan(new Packet(now(), from, to, line, body, dialect.read(body)));
+    } else if (to.equals(INIT_CLIENT) && "applied".equals(body.get("type"))) {
+      record(new Step.Applied(now(), from, body.getLong("index"), body.getString("command", "")));
     } else if (to.equals(INIT_CLIENT)) {
       starting.removeIf(node -> node.equals(from) && "init_ok".equals(body.get("type")));
     } else if (call == null) {

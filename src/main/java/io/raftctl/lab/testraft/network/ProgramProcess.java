@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.api.file.FileErrors;
 import io.raftctl.lab.testraft.judge.Finding;
-import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.system.CommandMark;
 import io.raftctl.system.UserProgram;
 import java.io.IOException;
@@ -15,11 +14,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One process of the tested program. Each of its streams has a thread, so that the program can
@@ -31,6 +29,7 @@ final class ProgramProcess {
   /// The limit of all output of a run. A short line needs more memory than its length.
   private static final long RUN_CHARS_MAX = 256 << 20;
 
+  private static final int ERROR_CHARS_MAX = 64 << 10;
   private static final int LINE_CHARS_MIN = 512;
   private static final long UNREAD_CHARS_MAX = 16 << 20;
   private static final long LOG_BYTES_MAX = 32 << 20;
@@ -63,7 +62,9 @@ final class ProgramProcess {
     this.node = node;
     this.log = folder.resolve(node + ".log");
     Path data = Files.createDirectories(folder.resolve(node).toAbsolutePath());
-    Map<String, String> variables = mark.addedTo(Map.of("RAFTCTL_DATA_DIR", data.toString()));
+    Map<String, String> own = new TreeMap<>(program.variables());
+    own.put("RAFTCTL_DATA_DIR", data.toString());
+    Map<String, String> variables = mark.addedTo(own);
     process = new UserProgram(program.words(), variables, program.directory()).startWithPipes();
     writer = start("input", this::writeInput);
     start("output", () -> readOutput(lines, printed));
@@ -140,7 +141,7 @@ final class ProgramProcess {
             StandardOpenOption.CREATE,
             StandardOpenOption.APPEND);
         String text = lastErrors + new String(buffer, 0, count, UTF_8);
-        lastErrors = text.substring(Math.max(0, text.length() - 4_096));
+        lastErrors = text.substring(Math.max(0, text.length() - ERROR_CHARS_MAX));
         if (Files.size(log) > LOG_BYTES_MAX) {
           Files.move(log, Path.of(log + ".old"), StandardCopyOption.REPLACE_EXISTING);
         }
@@ -154,12 +155,7 @@ final class ProgramProcess {
   private Finding awaitEnd() throws InterruptedException {
     Thread.sleep(300); // Its last errors arrive later, and so does a Ctrl-C that has ended it.
     String end = process.isAlive() ? "closed its output" : "ended with code " + process.exitValue();
-    List<String> lines = lastErrors.strip().lines().toList().reversed();
-    Stream<String> errors =
-        lines.stream()
-            .filter(line -> line.matches("(panic|thread .* panicked|\\S*E(rror|xception)).*"));
-    var last = Stream.concat(errors, lines.stream()).findFirst().map(Packet::excerpt);
-    String words = last.map(line -> " after '" + line + "'").orElse("");
+    String words = LastError.in(lastErrors).map(error -> " after " + error).orElse("");
     return Finding.ofProtocol(node, end + words, "a node must run until it is killed");
   }
 

@@ -9,10 +9,10 @@ enum Field {
   LAST_TERM("lastLogTerm", "last(log)?(entry)?term|logterm"),
   GRANTED("voteGranted", "(is)?(pre)?(vote)?grant(ed)?|vote"),
   PREVIOUS_INDEX(
-      "prevLogIndex", "prev(ious)?(log)?(entry)?(index|idx)|prevlogentry|prefix(length|len)"),
-  PREVIOUS_TERM("prevLogTerm", "prev(ious)?(log)?(entry)?term|prefixterm"),
+      "prevLogIndex", "pre(v|vious)?(log)?(entry)?(index|idx)|prevlogentry|prefix(length|len)"),
+  PREVIOUS_TERM("prevLogTerm", "pre(v|vious)?(log)?(entry)?term|prefixterm"),
   ENTRIES("entries", "(log)?entries|logs|suffix"),
-  ENTRY_TERM("entryTerm", "(entry)?term(id|number)?"),
+  ENTRY_TERM("entryTerm", "(entry|log)?term(id|number)?"),
   COMMIT("leaderCommit", "(leader)?commit(ted)?(index|idx|length|len)?"),
   SUCCESS("success", "(is)?success(ful)?|ok|accepted"),
   MATCH_INDEX("matchIndex", "match(ed)?(index|idx)?"),

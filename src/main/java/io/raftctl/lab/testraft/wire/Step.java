@@ -3,7 +3,8 @@ package io.raftctl.lab.testraft.wire;
 import com.grack.nanojson.JsonObject;
 
 /// Something that has happened in a run. Its `toString` is a line of a proof.
-public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.Answered, Step.Note {
+public sealed interface Step
+    permits Packet, Step.Delivered, Step.Killed, Step.Answered, Step.Applied, Step.Note {
   /// The time since the start of the run. No two steps have the same time.
   long micros();
 
@@ -37,6 +38,15 @@ public sealed interface Step permits Packet, Step.Delivered, Step.Killed, Step.A
     @Override
     public String toString() {
       return note.text;
+    }
+  }
+
+  /// A node reports that it has applied a command.
+  record Applied(long micros, String node, long index, String command) implements Step {
+    @Override
+    public String toString() {
+      return "%s applies index %d: %s"
+          .formatted(node, index, command.isEmpty() ? "no-op" : Packet.excerpt(command));
     }
   }
 

@@ -39,6 +39,18 @@ class JudgeTest {
     }
   }
 
+  @Test
+  void nodesMustApplyTheSameCommandsWithoutGaps() {
+    step(new Step.Applied(++micros, "n1", 1, "a"));
+    step(new Step.Killed(++micros, "n1"));
+    step(new Step.Applied(++micros, "n1", 1, "a"));
+    assertThat(broken).isEmpty();
+
+    step(new Step.Applied(++micros, "n2", 1, "b"));
+    step(new Step.Applied(++micros, "n1", 3, "c"));
+    assertThat(broken).containsExactly(Requirement.SAME_COMMAND, Requirement.APPLY_ORDER);
+  }
+
   private Packet send(String from, String to, JsonObject body) {
     Packet packet = new Packet(++micros, from, to, "", body, dialect.read(body));
     step(packet);

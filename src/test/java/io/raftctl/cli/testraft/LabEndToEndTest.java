@@ -1,0 +1,217 @@
+package io.raftctl.cli.testraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftctl.api.Json;
+import io.raftctl.testing.EndToEnd;
+import io.raftctl.testing.Launcher;
+import io.raftctl.testing.LongRun;
+import io.raftctl.testing.ProcessRun;
+import io.raftctl.testing.ProcessRun.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `test-raft --lab`, on a package that has the lab's interface but is no solution: every node
+/// takes itself for the leader, so it works only as a cluster of one.
+@EndToEnd
+@LongRun
+class LabEndToEndTest {
+  private static final String RAFT =
+      """
+      package raft
+
+      import (
+        "fmt" // Students print (a lot).
+        "strings"
+        "sync"
+
+        "PREFIXlabrpc"
+        format "PREFIXshared/format"
+      )
+
+      type ApplyMsg struct {
+        CommandValid bool
+        Command      interface{}
+        CommandIndex int
+      }
+
+      type Raft struct {
+        lock      sync.Mutex
+        log       []string
+        persister *Persister
+        applyCh   chan ApplyMsg
+      }
+
+      type Args struct{ Term, LastLogIndex, LastLogTerm int }
+      type Reply struct {
+        Term        int
+        VoteGranted bool
+      }
+
+      func (rf *Raft) AskForVote(args *Args, reply *Reply) { *reply = Reply{args.Term, true} }
+
+      func (rf *Raft) Start(command interface{}) (int, int, bool) {
+        rf.lock.Lock()
+        defer rf.lock.Unlock()
+        fmt.Println("start", command)
+        rf.log = append(rf.log, command.(string))
+        rf.persister.SAVE([]byte(strings.Join(rf.log, format.Separator)), nil)
+        // BUG
+        rf.applyCh <- ApplyMsg{true, command, len(rf.log)}
+        return len(rf.log), 1, true
+      }
+
+      func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, ch chan ApplyMsg) *Raft {
+        rf := &Raft{persister: persister, applyCh: ch}
+        if state := persister.ReadRaftState(); len(state) > 0 {
+          rf.log = strings.Split(string(state), format.Separator)
+        }
+        for i, command := range rf.log {
+          ch <- ApplyMsg{true, command, i + 1}
+        }
+        for i, peer := range peers {
+          if i != me {
+            go peer.Call("Raft.AskForVote", &Args{Term: 1}, &Reply{})
+          }
+        }
+        return rf
+      }
+      """;
+
+  private static final String PERSISTER =
+      """
+      package raft
+
+      type Persister struct{ state []byte }
+
+      func (p *Persister) SAVE(state []byte, _ []byte) { p.state = state }
+      func (p *Persister) Copy() *Persister            { return &Persister{p.state} }
+      func (p *Persister) ReadRaftState() []byte       { return p.state }
+      func (p *Persister) ReadSnapshot() []byte        { return nil }
+      """;
+
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void requireGo() throws Exception {
+    assumeTrue(
+        Order.of(folder, "sh", "-c", "command -v go").run().exit() == 0, "go is not on the PATH");
+  }
+
+  private void write(String file, String text) throws IOException {
+    Path path = folder.resolve("my lab/src").resolve(file);
+    Files.createDirectories(path.getParent());
+    Files.writeString(path, text);
+  }
+
+  private void writeLab(String prefix, String save, String bug) throws IOException {
+    write(
+        "raft/raft.go",
+        RAFT.replace("PREFIX", prefix).replace("SAVE", save).replace("// BUG", bug));
+    write("raft/persister.go", PERSISTER.replace("SAVE", save));
+    write("raft/config.go", "package raft\nimport \"testing\"\nvar broken = testing.Missing\n");
+    write("shared/format/format.go", "package format\nconst Separator = \"|\"\n");
+  }
+
+  private Order order(String options) {
+    Stream<String> fixed =
+        Stream.of(Launcher.PATH, "test-raft", "--lab", "my lab", "--data", "runs");
+    return Order.of(
+            folder, Stream.concat(fixed, Stream.of(options.split(" "))).toArray(String[]::new))
+        .with(Launcher.environment());
+  }
+
+  private ProcessRun run(String options) throws Exception {
+    return order(options).run(Duration.ofMinutes(5));
+  }
+
+  private List<Path> labFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(folder.resolve("my lab"))) {
+      return files.sorted().toList();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', SaveStateAndSnapshot", "../, SaveStateAndSnapshot", "6.5840/, Save"})
+  void eachKindOfImportBuildsAndSurvivesRestarts(String prefix, String save) throws Exception {
+    writeLab(prefix, save, "");
+    if (prefix.startsWith("6")) {
+      write("go.mod", "module 6.5840\n\ngo 1.15\n");
+    }
+    List<Path> before = labFiles();
+
+    run("-n 1 --stage restarts").assertExit(0);
+
+    assertThat(labFiles()).isEqualTo(before);
+  }
+
+  @Test
+  void persisterMayComeFromTheHarness() throws Exception {
+    writeLab("6.5840/", "Save", "");
+    Files.delete(folder.resolve("my lab/src/raft/persister.go"));
+    String raft = Files.readString(folder.resolve("my lab/src/raft/raft.go"));
+    write(
+        "raft/raft.go",
+        raft.replace("*Persister", "*tester.Persister")
+            .replace("\"sync\"", "\"sync\"\n\t\"6.5840/tester1\""));
+
+    run("-n 1 --stage restarts").assertExit(0);
+  }
+
+  @Test
+  void rpcsAreJudged() throws Exception {
+    writeLab("../", "Save", "");
+
+    assertThat(Json.object(run("-n 2 -o json").out())).containsEntry("rule", "one-vote");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          rf.log = append(rf.log, "") | 1 | applied index 2 first
+          _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:39;
+          rf.lock.Lock()              | 1 | deadlock: Start has not returned
+          missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:39:.*missing
+          """)
+  void bugIsNamedWithItsPlace(String bug, int exit, String expected) throws Exception {
+    writeLab("../", "Save", bug);
+
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(exit);
+    assertThat(run.out() + run.err()).containsPattern(expected);
+  }
+
+  @Test
+  void oldGoIsNamed() throws Exception {
+    writeLab("6.5840/", "Save", "");
+    write("go.mod", "module 6.5840\n\ngo 1.999.1\n");
+
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(3);
+    assertThat(run.err()).hasLineCount(1).contains("the lab needs Go 1.999, and 'go' is 1.");
+  }
+
+  @Test
+  void folderWithoutALabIsRefused() throws Exception {
+    write("notes.go", "package notes\n");
+
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(2);
+    assertThat(run.err()).hasLineCount(1).contains("has the lab's function Make");
+  }
+}
