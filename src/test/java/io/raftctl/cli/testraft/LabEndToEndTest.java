@@ -9,6 +9,7 @@ import io.raftctl.testing.Launcher;
 import io.raftctl.testing.LongRun;
 import io.raftctl.testing.ProcessRun;
 import io.raftctl.testing.ProcessRun.Order;
+import io.raftctl.testing.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,6 +193,31 @@ class LabEndToEndTest {
 
     run.assertExit(exit);
     assertThat(run.out() + run.err()).containsPattern(expected);
+  }
+
+  @Test
+  @Soak // Go compiles its library again for the race detector.
+  void dataRaceIsNamedWithItsPlace() throws Exception {
+    writeLab("../", "Save", "count := 0; go func() { count++ }(); count++");
+
+    ProcessRun run = run("-n 1 --race");
+
+    run.assertExit(1);
+    assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:39");
+  }
+
+  @Test
+  void missingGoIsNamed() throws Exception {
+    writeLab("../", "Save", "");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String jar = System.getProperty("raftctl.jar");
+
+    ProcessRun run =
+        Order.of(folder, "env", "PATH=/none", java, "-jar", jar, "test-raft", "--lab", "my lab")
+            .run();
+
+    run.assertExit(3);
+    assertThat(run.err()).hasLineCount(1).contains("Go", "install");
   }
 
   @Test
