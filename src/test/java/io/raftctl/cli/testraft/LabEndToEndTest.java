@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -204,6 +205,16 @@ class LabEndToEndTest {
 
     run.assertExit(1);
     assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:39");
+  }
+
+  @Test
+  void raceDetectorWithoutCgoIsRefused() throws Exception {
+    writeLab("../", "Save", "");
+
+    ProcessRun run = order("--race").with(Map.of("CGO_ENABLED", "0")).run();
+
+    run.assertExit(3);
+    assertThat(run.err()).hasLineCount(1).contains("needs cgo", "leave out --race");
   }
 
   @Test

@@ -87,6 +87,11 @@ final class GoCompiler {
 
   /// Go names a file by its path from the module, if that is shorter.
   private ClusterException failure(String output) {
+    if (output.contains("-race requires cgo")) {
+      return ClusterException.unavailable(
+          "Go's race detector needs cgo, which is off",
+          "install a C compiler and set CGO_ENABLED=1, or leave out --race");
+    }
     List<String> lines = output.lines().filter(line -> !line.startsWith("#")).toList();
     String first =
         lines.stream()
