@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Connections to the ports of other nodes. A connection is kept for the next request, because a
@@ -63,6 +64,11 @@ public final class PeerChannels implements AutoCloseable {
 
     private volatile long answeredNanos = System.nanoTime();
 
+    /// The threads that are starting a call, and one more until the connection is retired.
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    private final AtomicBoolean isRetired = new AtomicBoolean();
+
     Kept(InetSocketAddress resolved) {
       this.resolved = resolved;
       this.channel = Channels.open(io, resolved, identity);
@@ -70,6 +76,27 @@ public final class PeerChannels implements AutoCloseable {
 
     boolean isReady() {
       return channel.getState(false) == ConnectivityState.READY;
+    }
+
+    /// Keeps the channel open until [#release].
+    ///
+    /// @return false if it is too late for that
+    boolean acquire() {
+      return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    void release() {
+      if (users.decrementAndGet() == 0) {
+        channel.shutdown();
+      }
+    }
+
+    /// Closes the connection after its requests. gRPC waits only for calls that have started: one
+    /// that is starting would fail, and look as if it had been sent.
+    void retire() {
+      if (isRetired.compareAndSet(false, true)) {
+        release();
+      }
     }
   }
 
@@ -225,6 +252,11 @@ public final class PeerChannels implements AutoCloseable {
       return;
     }
     boolean wasReady = connection.isReady();
+    if (!connection.acquire()) {
+      Status closed = Status.UNAVAILABLE.withDescription("the connection was closed");
+      failed(call, closed.asRuntimeException(), connection, mayReconnect, wasReady);
+      return;
+    }
     CallOptions options =
         CallOptions.DEFAULT
             .withDeadline(call.deadline)
@@ -270,6 +302,7 @@ public final class PeerChannels implements AutoCloseable {
               });
     } finally {
       Context.ROOT.detach(outer);
+      connection.release();
     }
   }
 
@@ -329,7 +362,7 @@ public final class PeerChannels implements AutoCloseable {
       next.channel.notifyWhenStateChanged(
           now, () -> io.execute(() -> replaceWhenReady(address, old, next)));
     } else if (now == ConnectivityState.READY && kept.replace(address, old, next)) {
-      old.channel.shutdown(); // Other requests may be using it.
+      old.retire();
     } else {
       next.channel.shutdownNow();
       if (Channels.isDistrusted(old.transport, identity)) {
@@ -351,7 +384,7 @@ public final class PeerChannels implements AutoCloseable {
 
   private void giveUp(Address address, Kept connection) {
     kept.remove(address, connection);
-    connection.channel.shutdown(); // Other requests may be using it.
+    connection.retire();
   }
 
   @Override

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
@@ -26,12 +30,17 @@ import io.raftctl.server.grpc.PeerChannels.NoAnswerException;
 import io.raftctl.testing.Await;
 import io.raftctl.transport.grpc.IoThread;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,7 +55,17 @@ class PeerChannelsTest {
   private final AtomicInteger opened = new AtomicInteger();
   private final AtomicInteger closed = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
+  private final Set<SocketAddress> callers = ConcurrentHashMap.newKeySet();
   private volatile boolean answers = true;
+
+  private final class Callers implements ServerInterceptor {
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+        ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+      callers.add(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+      return next.startCall(call, headers);
+    }
+  }
 
   private final class Connections extends ServerTransportFilter {
     @Override
@@ -99,6 +118,7 @@ class PeerChannelsTest {
                     SslProvider.JDK)
                 .build())
         .addTransportFilter(new Connections())
+        .intercept(new Callers())
         .addService(new Node())
         .build()
         .start();
@@ -113,12 +133,17 @@ class PeerChannelsTest {
   }
 
   private static CompletableFuture<StatusReply> call(PeerChannels channels, int port) {
+    return call(channels, port, new Metadata());
+  }
+
+  private static CompletableFuture<StatusReply> call(
+      PeerChannels channels, int port, Metadata headers) {
     return channels.call(
         new Address("127.0.0.1", port),
         AdminGrpc.getStatusMethod(),
         StatusRequest.getDefaultInstance(),
-        new Metadata(),
-        Duration.ofSeconds(10),
+        headers,
+        Duration.ofSeconds(30),
         false);
   }
 
@@ -182,6 +207,61 @@ class PeerChannelsTest {
     } finally {
       server.shutdownNow();
     }
+  }
+
+  /// gRPC encodes the headers after it has chosen the connection, and before it uses it.
+  @Test
+  void requestSurvivesAReplacementOfItsConnectionWhileItStarts() throws Exception {
+    Files.writeString(folder.resolve("trusted.crt"), certificate("first") + certificate("second"));
+    Server server = start(identity("first/1", "trusted.crt"));
+    TlsIdentity identity = identity("own", "first/ca.crt");
+    CompletableFuture<Void> isStarting = new CompletableFuture<>();
+    CompletableFuture<Void> isReplaced = new CompletableFuture<>();
+    Metadata headers = headersThatWait(isStarting, isReplaced);
+
+    try (IoThread io = new IoThread("test");
+        PeerChannels channels = new PeerChannels(io, identity)) {
+      assertAnswers(channels, server);
+      FutureTask<StatusReply> slow =
+          new FutureTask<>(() -> call(channels, server.getPort(), headers).get());
+      Thread.ofPlatform().daemon().start(slow);
+      isStarting.get();
+
+      certify("second");
+      Await.until(
+          "requests use the new connection",
+          () -> {
+            assertAnswers(channels, server);
+            return callers.size() == 2;
+          });
+      isReplaced.complete(null);
+
+      assertThatCode(slow::get).doesNotThrowAnyException();
+      Await.until("the old connection is closed", () -> closed.get() == 1);
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  private static Metadata headersThatWait(
+      CompletableFuture<Void> isEncoding, CompletableFuture<Void> mayGoOn) {
+    Metadata.BinaryStreamMarshaller<String> marshaller =
+        new Metadata.BinaryStreamMarshaller<>() {
+          @Override
+          public InputStream toStream(String value) {
+            isEncoding.complete(null);
+            mayGoOn.join();
+            return InputStream.nullInputStream();
+          }
+
+          @Override
+          public String parseStream(InputStream stream) {
+            return "";
+          }
+        };
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("slow-bin", marshaller), "");
+    return headers;
   }
 
   /// A connection that has failed must be dropped: gRPC would refuse the next requests at once.
