@@ -143,7 +143,7 @@ class PeerChannelsTest {
         AdminGrpc.getStatusMethod(),
         StatusRequest.getDefaultInstance(),
         headers,
-        Duration.ofSeconds(30),
+        Duration.ofSeconds(10),
         false);
   }
 
