@@ -13,9 +13,10 @@ class Node:
     def __init__(self, name: str, names: list[str]) -> None:
         self.name = name
         self.peers = [peer for peer in names if peer != name]
-        # Fixed, different timeouts hide the bug: two nodes hardly ever campaign at once.
-        self.timeout = 0.4 + 0.23 * names.index(name)
+        # Fixed, different timeouts keep this example short. A real Raft draws them at random.
+        self.timeout = 0.8 + 0.13 * names.index(name)
         self.term = 0
+        self.voted_for: str | None = None
         self.votes: set[str] = set()
         self.is_leader = False
         self.reset_timer()
@@ -31,6 +32,7 @@ class Node:
             self.broadcast(type="append_entries", entries=[])
         else:
             self.term += 1
+            self.voted_for = self.name
             self.votes = {self.name}
             self.reset_timer()
             self.broadcast(type="request_vote", last_log_index=0, last_log_term=0)
@@ -41,8 +43,10 @@ class Node:
             self.follow()
         is_current = body["term"] == self.term
         if body["type"] == "request_vote":
-            # The bug: a candidate refuses, but a follower does not remember its vote.
-            is_granted = is_current and not self.votes
+            is_granted = is_current and self.voted_for in (None, src)
+            if is_granted:
+                self.voted_for = src
+                self.reset_timer()
             self.send(src, type="request_vote_res", vote_granted=is_granted)
         elif body["type"] == "append_entries" and is_current:
             self.follow()
@@ -53,6 +57,8 @@ class Node:
                 self.due = 0
 
     def follow(self) -> None:
+        # The bug: only a new term may clear the vote, but a heartbeat gets here too.
+        self.voted_for = None
         self.is_leader = False
         self.votes = set()
         self.reset_timer()
