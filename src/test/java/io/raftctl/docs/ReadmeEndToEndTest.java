@@ -28,18 +28,8 @@ class ReadmeEndToEndTest {
   /// For all commands together. Those of the tour take minutes beside other tests.
   private static final Duration ALL_MAX = Duration.ofMinutes(12);
 
-  /// These need packages, containers, proxies, other systems or a solution of a lab, or describe a
-  /// format or a browser. Other tests cover them.
-  private static final List<String> WITHOUT_SESSION =
-      List.of(
-          "docker.md",
-          "events.md",
-          "install.md",
-          "lessons.md",
-          "mit-lab.md",
-          "pages.md",
-          "proxies.md",
-          "systems.md");
+  /// A session needs a solution of the lab, which the course's authors ask not to publish.
+  private static final String WITHOUT_SESSION = "mit-lab.md";
 
   @TempDir private Path folder;
 
@@ -72,7 +62,7 @@ class ReadmeEndToEndTest {
     Pattern selected = Pattern.compile(System.getProperty("raftctl.guides", ""));
     try (Stream<Path> files = Files.walk(BASE.resolve("docs"))) {
       return files
-          .filter(file -> !WITHOUT_SESSION.contains(file.getFileName().toString()))
+          .filter(file -> !file.endsWith(WITHOUT_SESSION))
           .map(file -> BASE.relativize(file).toString())
           .filter(
               name ->
@@ -85,7 +75,7 @@ class ReadmeEndToEndTest {
   }
 
   @Test
-  @LongRun
+  @Soak
   void readmeHoldsWithoutTheLauncher() throws Exception {
     new ConsoleText(BASE.resolve("README.md"), StartMethod.JAR).check(folder, ALL_MAX);
   }
