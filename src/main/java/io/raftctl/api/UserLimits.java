@@ -1,6 +1,6 @@
 package io.raftctl.api;
 
-/// The limits of users and roles, which nodes check and a [EtcdError] names.
+/// The limits of users and roles, which nodes check and an [EtcdError] names.
 public final class UserLimits {
   /// The most users, and the most roles.
   public static final int NAMES_MAX = 10_000;

@@ -3,8 +3,8 @@
 ///
 /// ```
 /// RequestId, Problem, EtcdError   a request, and why it has failed
-/// TokenList, BlockedLinks       answers for operators
-/// Exchange -> SingleRequest     one HTTP request to an Address
+/// TokenList, BlockedLinks         answers for operators
+/// Exchange -> SingleRequest       one HTTP request to an Address
 /// ```
 ///
 /// Read [io.raftctl.api.Problem] first. A [io.raftctl.api.ClusterException] carries one. The

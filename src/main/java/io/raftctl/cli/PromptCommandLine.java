@@ -1,6 +1,9 @@
 package io.raftctl.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftctl.api.ClusterException;
+import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.terminal.Console;
 import io.raftctl.cli.terminal.Report;
 import io.raftctl.cli.terminal.Wording;
@@ -98,7 +101,10 @@ final class PromptCommandLine implements CommandLine {
   @Override
   public void check(List<String> words) {
     try {
-      var _ = Raftctl.parse(Subcommands.spec(words.getFirst()), words.subList(1, words.size()));
+      Subcommand command = requireNonNull(Subcommands.create(words.getFirst()));
+      var _ =
+          Raftctl.parse(
+              command.spec(words.getFirst()), command.normalized(words.subList(1, words.size())));
     } catch (ClusterException e) {
       Wording prompt = report.console().wording();
       throw ClusterException.usage(prompt.of(e.problem().message()), prompt.of(e.problem().hint()));

@@ -50,6 +50,7 @@ final class Layers {
     DIRECT.put("lab.scenario", List.of("lab.script", "lab.simulation"));
     DIRECT.put("lab.learn", List.of("lab.scenario"));
     DIRECT.put("lab.testraft", List.of("api", "lab.linearizability"));
+    DIRECT.put("lab.testraft.grpc", List.of("lab.testraft", "lab.cluster"));
     DIRECT.put("lab.torture", List.of("lab.cluster", "client.store", "lab.linearizability"));
 
     // Only the main class, which is outside of all layers, imports the command line.
@@ -61,7 +62,7 @@ final class Layers {
             "lab.learn",
             "lab.benchmark",
             "lab.torture",
-            "lab.testraft",
+            "lab.testraft.grpc",
             "lab.page"));
   }
 

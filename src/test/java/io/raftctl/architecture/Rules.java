@@ -138,6 +138,7 @@ final class Rules {
                     root + ".server..",
                     root + ".client..",
                     root + ".lab.benchmark..",
+                    root + ".lab.testraft.grpc..",
                     root + ".proto..")))
         .should()
         .dependOnClassesThat(

@@ -304,7 +304,7 @@ class CheckCommandTest {
   @Test
   void pageNeverOverwritesTheHistory() throws Exception {
     Files.createSymbolicLink(folder.resolve("bad.jsonl.html"), Path.of("bad.jsonl"));
-    String message = "the page would overwrite the history bad.jsonl";
+    String message = "the report would overwrite the history bad.jsonl";
     assertRefused(ExitCode.USAGE, message, "--report", "bad.jsonl", "bad.jsonl");
     assertRefused(ExitCode.USAGE, message, "--report", "./bad.jsonl", "bad.jsonl");
     assertRefused(ExitCode.USAGE, message, "bad.jsonl");

@@ -190,7 +190,7 @@ class ExplainCommandTest {
           --from stale-leader.html node 9 | USAGE | 9 is neither a voter nor a running node
           --from stale-leader.html index 99 | USAGE | no log has an entry 99; the last index is 5
           --from stale-leader.html request 99 | USAGE | the recorded run has no request 99
-          --at 1s | USAGE | --at needs a recorded run; name its page with --from
+          --at 1s | USAGE | --at needs a recorded run; name its HTML report with --from
           index | USAGE | explain index needs the index of an entry
           index zero | USAGE | 'zero' is not an index
           nodes 1 | USAGE | unknown subject 'nodes'; use leader, node, index or request

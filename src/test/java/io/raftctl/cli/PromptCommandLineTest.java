@@ -2,6 +2,7 @@ package io.raftctl.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftctl.api.ClusterException;
@@ -262,5 +263,11 @@ class PromptCommandLineTest {
       assertThat(run(name + " --help", unreachable)).isZero();
       assertThat(out.toString(UTF_8)).contains("\nUsage: " + name + " ");
     }
+  }
+
+  @Test
+  void scriptMayUseTheEarlierNameOfAnOption() {
+    assertThatNoException()
+        .isThrownBy(() -> prompt.check(List.of("check", "h.jsonl", "--html", "x.html")));
   }
 }

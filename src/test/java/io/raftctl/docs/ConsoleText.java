@@ -18,9 +18,9 @@ import org.assertj.core.api.SoftAssertions;
 /// commands run in one shell, in a folder with only `dist` and `docs`, and must print the same
 /// output.
 ///
-/// The output may differ in numbers, ids, the width of columns, and the nodes that lead or are cut
-/// off. In a block that begins with `console exact`, numbers must be the same. A block that begins
-/// with `console needs PROGRAM` runs only if that program is installed.
+/// The output may differ in numbers other than results, ids, the width of columns, and the nodes
+/// that lead or are cut off. In a block that begins with `console exact`, numbers must be the same.
+/// A block that begins with `console needs PROGRAM` runs only if that program is installed.
 final class ConsoleText {
 
   /// The second digit of local clusters' ports: 0 in the text, 1 or 2 in a build.
@@ -29,6 +29,10 @@ final class ConsoleText {
 
   private static final Path DOCS = Path.of(System.getProperty("raftctl.basedir"), "docs");
   private static final String NEEDS = "```console needs ";
+
+  /// A line whose number is the result of a command, and does not vary.
+  private static final String RESULT = "(exit code |\"formats\":)?[0-9]{1,3}";
+
   private static final String MARK = "--- command ";
 
   /// A command with its output in the text.
@@ -190,7 +194,7 @@ final class ConsoleText {
             .map(line -> line.replaceAll("[0-9a-f]{12,16}", "#"))
             .map(line -> line.replaceAll("token [0-9a-f]{8}", "token #"))
             .map(line -> line.replaceAll("\\S*/raftctl-test-raft-\\S+", "FOLDER"))
-            .map(line -> exact ? line : line.replaceAll("[0-9]+", "#"))
+            .map(line -> exact || line.matches(RESULT) ? line : line.replaceAll("[0-9]+", "#"))
             .map(line -> line.replaceAll("(leader|follower|(pre-)?candidate)", "ROLE"))
             .map(line -> line.replaceAll(" +", " ").stripTrailing())
             .toList();

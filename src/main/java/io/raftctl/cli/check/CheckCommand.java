@@ -94,7 +94,7 @@ public final class CheckCommand extends Subcommand {
     Path page = directory.resolve(given == null ? Path.of(name).getFileName() + ".html" : given);
     if (Options.areSame(page, directory.resolve(name))) {
       throw ClusterException.usage(
-          "the page would overwrite the history " + name, "choose another file with --report");
+          "the report would overwrite the history " + name, "choose another file with --report");
     }
     return page;
   }

@@ -122,7 +122,7 @@ final class CheckReport {
       return true;
     } catch (IOException e) {
       report.failed(
-          "cannot write the page " + page + ": " + FileErrors.reason(e),
+          "cannot write the report " + page + ": " + FileErrors.reason(e),
           "choose another file with --report");
       return false;
     }

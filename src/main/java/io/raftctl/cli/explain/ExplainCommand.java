@@ -66,7 +66,7 @@ public final class ExplainCommand extends Subcommand {
     String page = from.getValue();
     Long moment = at.getValue();
     if (page == null && moment != null) {
-      return report.misused("--at needs a recorded run", "name its page with --from");
+      return report.misused("--at needs a recorded run", "name its HTML report with --from");
     }
     if (page == null) {
       return live(wanted, client.client(report.console()), report);

@@ -4,7 +4,6 @@ import io.raftctl.api.ClusterException;
 import io.raftctl.api.ExitCode;
 import io.raftctl.api.file.AtExit;
 import io.raftctl.api.file.FileErrors;
-import io.raftctl.cli.child.ChildCommand;
 import io.raftctl.cli.command.Options;
 import io.raftctl.cli.command.Subcommand;
 import io.raftctl.cli.page.PageFile;
@@ -13,20 +12,16 @@ import io.raftctl.cli.terminal.TextInput;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.Trial.Stage;
-import io.raftctl.lab.testraft.mit.LabModule;
 import io.raftctl.lab.testraft.network.Network;
-import io.raftctl.lab.testraft.network.Processes;
+import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.lab.testraft.wire.FieldNames;
-import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -35,12 +30,7 @@ public final class TestRaftCommand extends Subcommand {
   private static final int NODES = 5;
   private static final int WRITE_SECONDS_MAX = 10;
 
-  private final ChildCommand command =
-      new ChildCommand(syntax, 0, "The program that is one node, after --.");
-  private final OptionSpec lab =
-      syntax.naming(
-          "folder", "--lab", "DIR", "Test the solution of MIT's Raft lab in this folder.");
-  private final OptionSpec race = syntax.flag("--race", "With --lab: use Go's race detector.");
+  private final TestedProgramOptions program = new TestedProgramOptions(syntax);
   private final OptionSpec stage =
       choice("--stage", "STAGE", Stage.values(), "Run only this stage.");
   private final OptionSpec nodes =
@@ -50,9 +40,7 @@ public final class TestRaftCommand extends Subcommand {
           "Number of nodes, from 1 to 9 (default: " + NODES + ").",
           text ->
               (int) Options.wholeNumber(text, 1, 9, "'" + text + "' is not a number from 1 to 9"));
-  private final OptionSpec durable =
-      syntax.flag(
-          "--durable", "The program keeps its state in RAFTCTL_DATA_DIR, so restart nodes too.");
+
   private final OptionSpec names =
       syntax.file(
           "--names", "FILE", "Your own field names, in lines like 'prevLogIndex = before'.");
@@ -80,8 +68,11 @@ public final class TestRaftCommand extends Subcommand {
 
     The program reads and prints JSON lines, in the protocol of Maelstrom's workload lin-kv.
     With --lab, raftctl builds a solution of MIT's lab (6.824, 6.5840) as it is.
-    The stages are election, replication, partitions, unreliable and restarts.
-    docs/learn/your-raft.md walks through them.
+    With --grpc, the program uses gRPC, and gets its addresses through placeholders:
+    {id} or {index}, {listen} or {port}, and {peers} or {nodes} (docs/learn/grpc.md).
+
+    The stages are election, replication, partitions, unreliable, restarts and, with
+    --lab, snapshots. docs/learn/your-raft.md walks through them.
 
     Exit codes: 1 a rule is broken; 3 the nodes did not start; 4 a stage did not reach
     all its situations.
@@ -94,35 +85,23 @@ public final class TestRaftCommand extends Subcommand {
 
   @Override
   public ExitCode run(Report report) throws IOException, InterruptedException {
-    List<String> words = command.words();
     Starter language = starter.getValue();
-    if (Stream.of(!words.isEmpty(), language != null, lab.getValue() != null)
-            .filter(given -> given)
-            .count()
-        != 1) {
+    if (program.count() + (language == null ? 0 : 1) != 1) {
       return report.misused(
           "test-raft needs one of a program, --lab and --new",
           "for example: raftctl test-raft -- python3 my_raft.py");
     }
-    if (Options.isSet(race) && lab.getValue() == null) {
-      return report.misused("--race needs --lab", "build your own program with its race detector");
-    }
-    if (stage.getValue() == Stage.RESTARTS && !isDurable()) {
-      return report.misused(
-          "--stage restarts needs --durable",
-          "add it if the program keeps its state in RAFTCTL_DATA_DIR");
-    }
-    return language == null ? test(words, report) : language.write(report);
+    program.check(Options.valueOr(nodes, NODES), stage.getValue());
+    return language == null ? test(report) : language.write(report);
   }
 
-  private ExitCode test(List<String> words, Report report)
-      throws IOException, InterruptedException {
+  private ExitCode test(Report report) throws IOException, InterruptedException {
     Path directory = report.console().directory();
     FieldNames fields = fieldNames(report);
     PageFile file = PageFile.of(directory, page);
     Path folder = newFolder(directory);
-    UserProgram program =
-        words.isEmpty() ? labProgram(folder, report) : new UserProgram(words, Map.of(), directory);
+    int count = Options.valueOr(nodes, NODES);
+    Programs programs = program.open(count, folder, report.console());
     long chosen = Options.valueOr(seed, ThreadLocalRandom.current().nextLong(1, 1L << 31));
     Stage only = stage.getValue();
     // A signal ends this process only after the messages are written.
@@ -133,12 +112,15 @@ public final class TestRaftCommand extends Subcommand {
             () -> written.completeOnTimeout(null, WRITE_SECONDS_MAX, TimeUnit.SECONDS).join());
     var _ = atExit.set();
     try {
-      Processes processes = new Processes(program, folder);
-      Trial trial =
-          new Trial(new Network(Options.valueOr(nodes, NODES), processes, fields), chosen);
+
+      Trial trial = new Trial(new Network(count, programs, fields), chosen);
       TrialReport output = new TrialReport(report, trial, folder);
-      try (processes) {
-        trial.run(only == null ? List.of(Stage.values()) : List.of(only), isDurable(), output);
+      try (programs) {
+        if (only == null) {
+          trial.runAll(output);
+        } else {
+          trial.run(List.of(only), output);
+        }
       } catch (ClusterException e) {
         return report.finish(output.fail(e.problem()), output::writeMessages);
       } finally {
@@ -148,27 +130,6 @@ public final class TestRaftCommand extends Subcommand {
     } finally {
       written.complete(null);
       var _ = atExit.unset();
-    }
-  }
-
-  private boolean isDurable() {
-    return Options.isSet(durable) || lab.getValue() != null;
-  }
-
-  /// The nodes run in the folder of their program, so that files which they write stay in the run's
-  /// folder.
-  private UserProgram labProgram(Path folder, Report report)
-      throws IOException, InterruptedException {
-    Path sources = report.console().directory().resolve(lab.<String>getValue());
-    report.console().showProgress("building the lab ...");
-    try {
-      Path program = LabModule.build(sources, folder, Options.isSet(race));
-      return new UserProgram(
-          List.of(program.toString()),
-          Map.of("GORACE", "halt_on_error=1"),
-          program.resolveSibling("."));
-    } finally {
-      report.console().showProgress("");
     }
   }
 

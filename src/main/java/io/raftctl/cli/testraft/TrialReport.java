@@ -10,6 +10,7 @@ import io.raftctl.lab.testraft.Trial;
 import io.raftctl.lab.testraft.TrialEvents;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import io.raftctl.lab.testraft.wire.UnknownFields;
@@ -89,13 +90,20 @@ final class TrialReport implements Trial.Listener {
           "%s: %s situations in %.0f s"
               .formatted(outcome.result().word(), count, outcome.micros() / 1e6));
     } else if (!trial.hasEnded()) {
-      say(name, "skipped: it needs --durable");
+      say(name, "skipped: " + skipReason(outcome.stage()));
     }
     Map<String, String> byReason = new LinkedHashMap<>();
     outcome
         .missed()
         .forEach((title, reason) -> byReason.merge(reason, title, (a, b) -> a + "; " + b));
     byReason.forEach((reason, titles) -> say("", "not reached, because " + reason + ": " + titles));
+  }
+
+  private String skipReason(Trial.Stage stage) {
+    return stage
+        .missing(trial.network()::has)
+        .map(feature -> feature == Feature.WRITES ? "it needs --call" : "it needs --durable")
+        .orElse("Snapshot does not compact the log yet");
   }
 
   /// Reports an error that has ended the run early, and says how to find and repeat the run.
@@ -139,14 +147,14 @@ final class TrialReport implements Trial.Listener {
     if (!guesses.isEmpty()) {
       facts.add(List.of("--names", "Check these guesses, and put them into a file for --names:"));
       guesses.forEach(guess -> facts.add(List.of("", guess.line())));
-    } else if (!trial.unchecked().isEmpty()) {
+    } else if (!trial.coverage().unrecognized().isEmpty()) {
       facts.add(List.of("--names", "If your messages have these fields, name them with --names."));
     }
     return facts;
   }
 
   private List<UnknownFields.Guess> guesses() {
-    return trial.unchecked().isEmpty()
+    return trial.coverage().unrecognized().isEmpty()
         ? List.of()
         : trial.network().dialect().unknownFields().guesses();
   }
@@ -161,7 +169,7 @@ final class TrialReport implements Trial.Listener {
     Finding finding = trial.finding();
     if (finding == null) {
       facts.add(List.of(trial.verdict().word(), "No rule was broken in the situations reached."));
-      trial.unchecked().forEach(rule -> facts.add(List.of("not checked", rule)));
+      trial.coverage().unchecked().forEach(rule -> facts.add(List.of("not checked", rule)));
       facts.addAll(namesAdvice());
       return facts;
     }
@@ -200,7 +208,7 @@ final class TrialReport implements Trial.Listener {
           .teaching()
           .ifPresent(rule -> json.and("section", rule.section()).and("lesson", rule.lesson()));
     }
-    json.and("recognized", types()).and("unchecked", trial.unchecked());
+    json.and("recognized", types()).and("unchecked", trial.coverage().unchecked());
     json.put("suggestedNames", guesses().stream().map(UnknownFields.Guess::line).toList());
     json.put("unusedNames", unusedNames());
     return json.and("seed", trial.seed()).and("logs", folder.toString());

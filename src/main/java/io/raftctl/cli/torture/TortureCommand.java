@@ -109,7 +109,8 @@ public final class TortureCommand extends Subcommand {
       restart      a rolling restart of all nodes
       clock        clocks that jump or drift
       membership   replace nodes (default only for a temporary cluster)
-      disk         a failed fsync, or one of slow-disk, full-disk and bit-rot
+      slow-disk, full-disk, bit-rot   one kind of disk fault
+      disk         any of these three, or a failed fsync; with -e, slow or full
 
     All faults are healed at the end and on Ctrl-C. docs/test/torture.md has the details.
     Exit codes: 1 a check failed, and the data is kept; 3 the cluster was unhealthy

@@ -34,6 +34,7 @@ final class FaultSchedule {
   private final List<SimulatedNode> nodes;
   private final RandomGenerator random;
   private final List<FaultKind> kinds;
+  private boolean isRestarting;
 
   FaultSchedule(ScriptedWorld world, LoadConfig load, RandomGenerator random) {
     this.world = world;
@@ -128,7 +129,8 @@ final class FaultSchedule {
             new FaultKind(1, config.has(FaultConfig.STORMS), _ -> storm(1 + random.nextInt(30))),
             new FaultKind(1, config.has(FaultConfig.JUMPS), this::jump));
     // A world that the seed draws has crashes instead of rolling restarts.
-    FaultKind restarts = new FaultKind(1, config.has(FaultConfig.RESTARTS), _ -> restart(nodes));
+    FaultKind restarts =
+        new FaultKind(1, config.has(FaultConfig.RESTARTS), _ -> beginRollingRestart());
     return load.named()
         ? Stream.concat(all.stream(), Stream.of(restarts)).filter(FaultKind::enabled).toList()
         : all;
@@ -332,9 +334,16 @@ final class FaultSchedule {
     }
   }
 
+  private void beginRollingRestart() {
+    if (!isRestarting) {
+      restart(nodes);
+    }
+  }
+
   /// Restarts the running nodes one at a time. A leader first transfers its leadership.
   private void restart(List<SimulatedNode> remaining) {
-    if (remaining.isEmpty()) {
+    isRestarting = !remaining.isEmpty();
+    if (!isRestarting) {
       return;
     }
     SimulatedNode node = remaining.getFirst();

@@ -71,6 +71,9 @@ final class ClientMoves {
 
   /// Sends a request for the key to each node. A node that does not answer is right, too.
   void ask(List<String> nodes, String type) {
+    if (!network.takes(type)) {
+      return;
+    }
     List<Call> calls = nodes.stream().map(node -> network.ask(node, type, schedule.key())).toList();
     network.await(cluster.reactionMicros(), () -> calls.stream().allMatch(Call::isAnswered));
   }
@@ -83,7 +86,9 @@ final class ClientMoves {
       String type = REQUEST_MIX.get(schedule.random().nextInt(REQUEST_MIX.size()));
       String target =
           schedule.random().nextBoolean() ? schedule.shuffled().getFirst() : cluster.leader();
-      network.ask(target, type, schedule.key());
+      if (network.takes(type)) {
+        network.ask(target, type, schedule.key());
+      }
       // Half of the requests follow without a pause, so that they overlap.
       long pauseMicros = 2L * timeouts * cluster.timeoutMicros() / REQUESTS_A_ROUND;
       network.pass(schedule.random().nextLong(2) * pauseMicros);

@@ -224,7 +224,7 @@ final class Diagnosis {
   }
 
   private @Nullable Call lastCall() {
-    return network.clients().calls().get("c" + network.clients().calls().size());
+    return network.clients().lastCall().orElse(null);
   }
 
   /// The trouble may have begun during the period, so its second half shows it best.

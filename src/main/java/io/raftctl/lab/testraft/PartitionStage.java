@@ -9,6 +9,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.REPLY;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -42,7 +43,8 @@ final class PartitionStage extends Schedule {
   List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
     return List.of(
         new Situation("a candidate with a shorter log", 3, knowsLogs, this::shorterLog),
-        new Situation("a read at a deposed leader", 3, knowsVotes, this::deposedLeader),
+        new Situation("a read at a deposed leader", 3, knowsVotes, this::deposedLeader)
+            .needing(Feature.ANSWERS),
         new Situation("a longer log of an old term", 3, knowsLogs, this::conflictingLog),
         new Situation("a heartbeat before a conflict", 3, knowsLogs, this::heartbeatBeforeConflict),
         new Situation("a candidate that lacks one entry", 3, knowsLogs, this::slightlyOlderLog),

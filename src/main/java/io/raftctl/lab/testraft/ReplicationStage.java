@@ -4,6 +4,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
 
 import io.raftctl.lab.testraft.network.Call;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.List;
 
@@ -19,7 +20,8 @@ final class ReplicationStage extends Schedule {
   @Override
   List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
     return List.of(
-        new Situation("clients at all nodes", 1, true, this::clientsAtAllNodes),
+        new Situation("clients at all nodes", 1, true, this::clientsAtAllNodes)
+            .needing(Feature.ANSWERS),
         new Situation("an entry with one copy too few", 2, knowsLogs, this::oneCopyTooFew),
         new Situation("a follower that lags", 3, knowsLogs, this::laggingFollower),
         new Situation(

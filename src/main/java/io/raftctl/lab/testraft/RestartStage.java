@@ -5,6 +5,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.ENTRIES;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
 
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.List;
 
@@ -20,7 +21,9 @@ final class RestartStage extends Schedule {
         new Situation("a restart after a vote", 3, knowsVotes, this::afterVote),
         new Situation("a restart after a confirmed entry", 2, knowsLogs, this::afterEntry),
         new Situation("a restart of all nodes", 1, true, this::allNodes),
-        new Situation("random restarts", 1, true, this::randomRestarts));
+        new Situation("random restarts", 1, true, this::randomRestarts),
+        new Situation("replies before a save", 2, knowsLogs, this::unsavedReplies)
+            .needing(Feature.SAVE_REPORTS));
   }
 
   /// A node votes for one candidate and is restarted. Then a rival of the same term asks it.
@@ -75,8 +78,16 @@ final class RestartStage extends Schedule {
     }
   }
 
-  private void restart(List<String> nodes) {
-    nodes.forEach(network::kill);
-    network.start(nodes);
+  /// Examines all votes and confirmations of the run so far.
+  ///
+  /// Exposes a missing save on a path that no restart has followed, and a save after the reply.
+  private void unsavedReplies() {
+    network
+        .judge()
+        .unsavedReply()
+        .ifPresent(
+            finding -> {
+              throw finding;
+            });
   }
 }

@@ -3,6 +3,7 @@ package io.raftctl.lab.testraft;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.DELIVERED;
 
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
@@ -17,14 +18,28 @@ import java.util.function.BooleanSupplier;
 /// a settled cluster.
 abstract class Schedule {
   /// The program's own timeouts decide some steps, so an attempt may miss its situation.
-  private static final int ATTEMPTS_MAX = 6;
+  static final int ATTEMPTS_MAX = 6;
 
   /// A step may take this many elections, and one more second on a busy machine.
   private static final int ELECTIONS_PER_STEP = 4;
 
   /// @param nodesMin a smaller cluster cannot get into this situation
   /// @param isPossible whether the messages that its steps need are recognized
-  record Situation(String title, int nodesMin, boolean isPossible, Runnable steps) {}
+  /// @param needs a program without these features is not tested in this situation
+  record Situation(
+      String title, int nodesMin, boolean isPossible, Runnable steps, List<Feature> needs) {
+    Situation(String title, int nodesMin, boolean isPossible, Runnable steps) {
+      this(title, nodesMin, isPossible, steps, List.of());
+    }
+
+    Situation needing(Feature feature) {
+      return new Situation(title, nodesMin, isPossible, steps, List.of(feature));
+    }
+
+    boolean appliesTo(Network network) {
+      return nodesMin <= network.nodes().size() && needs.stream().allMatch(network::has);
+    }
+  }
 
   /// An attempt has not reached its situation. The message names the missing step.
   static final class Missed extends RuntimeException {
@@ -58,6 +73,11 @@ abstract class Schedule {
     this.stepTimeoutMicros = ELECTIONS_PER_STEP * cluster.timeoutMicros() + TestedCluster.SECOND;
   }
 
+  /// Whether the program has the part of Raft that this stage tests.
+  boolean isImplemented() {
+    return true;
+  }
+
   /// @param knowsVotes whether elections are recognized
   /// @param knowsLogs whether entries are recognized too
   abstract List<Situation> situations(boolean knowsVotes, boolean knowsLogs);
@@ -65,9 +85,9 @@ abstract class Schedule {
   /// Builds a situation, lets the cluster settle again, and checks the answers to the clients.
   ///
   /// @return the reason why it was not reached; empty if it was
-  final String build(Situation situation, long seed) throws InterruptedException {
+  final String build(Situation situation, long seed, int attempts) throws InterruptedException {
     String missed = "the messages are not recognized";
-    for (int i = 0; i < ATTEMPTS_MAX && situation.isPossible && !missed.isEmpty(); i++) {
+    for (int i = 0; i < attempts && situation.isPossible && !missed.isEmpty(); i++) {
       random = new SplittableRandom(seed * ATTEMPTS_MAX + i + situation.title.hashCode());
       missed = attempt(situation.steps);
       network.clients().check();
@@ -199,6 +219,29 @@ abstract class Schedule {
   /// Pauses long enough for a request and its reply, but too briefly for an election.
   final void awaitRoundTrip() {
     network.pass(cluster.heartbeatMicros() / 2);
+  }
+
+  final void restart(List<String> nodes) {
+    nodes.forEach(network::kill);
+    network.start(nodes);
+  }
+
+  /// Shows whether the chosen follower still has an entry. It gets no other packet than the next
+  /// AppendEntries that begins at or after that entry.
+  final void probeLog(long index) {
+    clients.propose(1);
+    MessageMatcher later =
+        APPEND
+            .to(follower())
+            .and(packet -> packet.rpc().previous().index() >= index)
+            .but(DELIVERED);
+    Packet probe = expect(later, startMicros, List.of(), "the leader sent no further entry");
+    network.deliver(probe);
+    expect(
+        MessageMatcher.REPLY.answering(probe::equals),
+        startMicros,
+        List.of(),
+        follower() + " did not answer");
   }
 
   /// Delivers the matching packets that were held back, and lets later ones pass.

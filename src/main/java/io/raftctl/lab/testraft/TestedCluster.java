@@ -9,6 +9,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.OTHER;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.YES;
 
 import io.raftctl.lab.testraft.network.Call;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
@@ -169,7 +170,8 @@ public final class TestedCluster {
         && network.now() < end
         && term() < FIRST_LEADER_TERM_MAX) {
       // If the messages are unknown, only a client can see a leader.
-      if ((network.dialect().types().isEmpty() || network.last(OTHER).isPresent()) && tryWrite()) {
+      boolean isUnknown = network.dialect().types().isEmpty() || network.last(OTHER).isPresent();
+      if (isUnknown && network.has(Feature.ANSWERS) && tryWrite()) {
         return true;
       }
     }
@@ -195,7 +197,8 @@ public final class TestedCluster {
   }
 
   private void measureHeartbeat() {
-    MessageMatcher link = ALL.from(leader()).to(leader().equals("n0") ? "n1" : "n0");
+    MessageMatcher link =
+        ALL.from(leader()).to(network.nodes().get(network.nodes().indexOf(leader()) == 0 ? 1 : 0));
     long since = network.now();
     network.pass(timeoutMicros);
     long[] at = network.sent(since, link).stream().mapToLong(Packet::micros).toArray();

@@ -1,22 +1,20 @@
 package io.raftctl.lab.testraft;
 
-import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
-import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
-
 import io.raftctl.api.JsonData;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
-import io.raftctl.lab.testraft.wire.Rpc;
+import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Step;
-import io.raftctl.lab.testraft.wire.UnknownFields;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,20 @@ public final class Trial {
     REPLICATION,
     PARTITIONS,
     UNRELIABLE,
-    RESTARTS
+    RESTARTS,
+    SNAPSHOTS;
+
+    /// The first feature that this stage needs and a program lacks.
+    public Optional<Feature> missing(Predicate<Feature> has) {
+      List<Feature> needs =
+          switch (this) {
+            case ELECTION -> List.of();
+            case REPLICATION, PARTITIONS, UNRELIABLE -> List.of(Feature.WRITES);
+            case RESTARTS -> List.of(Feature.WRITES, Feature.RESTARTS);
+            case SNAPSHOTS -> List.of(Feature.SNAPSHOTS);
+          };
+      return needs.stream().filter(has.negate()).findFirst();
+    }
   }
 
   /// The verdict on a stage or a run. The worst one is the last.
@@ -53,6 +64,13 @@ public final class Trial {
     default void ended(Outcome stage) {}
   }
 
+  /// After a missed situation, a run cannot pass. It looks for a broken rule with fewer attempts,
+  /// and ends after this time or this many election timeouts, whichever is longer.
+  private static final int ATTEMPTS_AFTER_MISS = 2;
+
+  private static final long MICROS_AFTER_MISS = 140 * TestedCluster.SECOND;
+  private static final int TIMEOUTS_AFTER_MISS = 100;
+
   private final Network network;
   private final TestedCluster cluster;
   private final long seed;
@@ -67,6 +85,8 @@ public final class Trial {
 
   /// Whether the run has ended because its messages cannot be judged.
   private boolean isDoubtful;
+
+  private boolean hasMissed;
 
   public Trial(Network network, long seed) {
     this.network = network;
@@ -102,15 +122,26 @@ public final class Trial {
     return hasStarted;
   }
 
-  /// @param isDurable whether the program keeps its state over a restart
-  public void run(List<Stage> stages, boolean isDurable, Listener listener)
-      throws InterruptedException {
+  public Coverage coverage() {
+    return new Coverage(cluster);
+  }
+
+  /// Runs all stages. That of snapshots is not even listed unless raftctl can request them.
+  public void runAll(Listener listener) throws InterruptedException {
+    Predicate<Stage> isListed = stage -> stage != Stage.SNAPSHOTS || network.has(Feature.SNAPSHOTS);
+    run(Stream.of(Stage.values()).filter(isListed).toList(), listener);
+  }
+
+  public void run(List<Stage> stages, Listener listener) throws InterruptedException {
     for (Stage stage : stages) {
-      boolean isSkipped = hasEnded() || (stage == Stage.RESTARTS && !isDurable);
-      Outcome skipped = new Outcome(stage, Result.SKIPPED, 0, List.of(), Map.of());
-      outcomes.add(isSkipped ? skipped : run(stage, listener));
+      boolean isSkipped = hasEnded() || stage.missing(network::has).isPresent();
+      outcomes.add(isSkipped ? skipped(stage) : run(stage, listener));
       listener.ended(outcomes.getLast());
     }
+  }
+
+  private static Outcome skipped(Stage stage) {
+    return new Outcome(stage, Result.SKIPPED, 0, List.of(), Map.of());
   }
 
   private Outcome run(Stage stage, Listener listener) throws InterruptedException {
@@ -119,15 +150,13 @@ public final class Trial {
     Map<String, String> missed = new LinkedHashMap<>();
     try {
       Schedule schedule = prepare(stage, listener);
+      if (!schedule.isImplemented()) {
+        return skipped(stage);
+      }
       for (var each : schedule.situations(cluster.followsElections(), cluster.followsLogs())) {
-        if (each.nodesMin() <= network.nodes().size()) {
+        if (each.appliesTo(network) && !hasEnded()) {
           announce(stage, each.title(), listener);
-          String reason = schedule.build(each, seed);
-          if (reason.isEmpty()) {
-            reached.add(situation);
-          } else {
-            missed.put(situation, reason);
-          }
+          build(schedule, each, reached, missed);
         }
       }
       network.dialect().ambiguity().ifPresent(reason -> endUndecided(reason, missed));
@@ -139,15 +168,52 @@ public final class Trial {
     return new Outcome(stage, result, network.now() - begin, reached, missed);
   }
 
+  private void build(
+      Schedule schedule, Schedule.Situation next, List<String> reached, Map<String, String> missed)
+      throws InterruptedException {
+    long endMicros = Math.max(MICROS_AFTER_MISS, TIMEOUTS_AFTER_MISS * cluster.timeoutMicros());
+    if (hasMissed && network.now() > endMicros) {
+      endUndecided("the missed situations have used up the run's time", missed);
+      return;
+    }
+    String reason =
+        schedule.build(next, seed, hasMissed ? ATTEMPTS_AFTER_MISS : Schedule.ATTEMPTS_MAX);
+    if (reason.isEmpty()) {
+      reached.add(situation);
+    } else {
+      hasMissed = true;
+      missed.put(situation, reason);
+    }
+  }
+
   /// The reason why a finding may not be the program's fault; empty if there is none.
   private Optional<String> doubt(Finding broken) {
     Requirement.Teaching rule = broken.rule().teaching().orElse(null);
     if (rule == null) {
       return Optional.empty(); // The program has ended, or does not speak the protocol.
     }
-    return rule.isAboutProgress() && network.isOverloaded(situationMicros)
-        ? Optional.of("this machine is overloaded, so try again when it is idle")
-        : network.dialect().ambiguity();
+    if (rule.isAboutProgress() && network.isOverloaded(situationMicros)) {
+      return Optional.of("this machine is overloaded, so try again when it is idle");
+    }
+    if (rule.isAboutProgress() && !network.has(Feature.ANSWERS)) {
+      return doubtWithoutAnswers(broken).or(network.dialect()::ambiguity);
+    }
+    return network.dialect().ambiguity();
+  }
+
+  /// Without answers, only recognized messages show progress, and a write may have been malformed.
+  private Optional<String> doubtWithoutAnswers(Finding broken) {
+    if (!cluster.followsElections() && network.last(MessageMatcher.OTHER).isPresent()) {
+      return Optional.of("the messages are not recognized");
+    }
+    return network
+        .clients()
+        .lastCall()
+        .filter(_ -> broken.rule() == Requirement.CLIENT_ANSWER)
+        .map(
+            call ->
+                "the messages of %s show no commit of a write, which got '%s'"
+                    .formatted(call.node(), call.answer()));
   }
 
   private void endUndecided(String reason, Map<String, String> missed) {
@@ -176,6 +242,9 @@ public final class Trial {
       announce(stage, "the first writes", listener);
       cluster.beginWrites();
     }
+    if (stage == Stage.SNAPSHOTS) {
+      announce(stage, "the first snapshots", listener);
+    }
     cluster.settle();
     return switch (stage) {
       case ELECTION -> new ElectionStage(cluster);
@@ -183,6 +252,7 @@ public final class Trial {
       case PARTITIONS -> new PartitionStage(cluster);
       case UNRELIABLE -> new UnreliableStage(cluster);
       case RESTARTS -> new RestartStage(cluster);
+      case SNAPSHOTS -> new SnapshotStage(cluster);
     };
   }
 
@@ -204,36 +274,5 @@ public final class Trial {
     return (finding != null && !finding.proof().isEmpty() ? finding.proof() : network.steps())
         .getLast()
         .micros();
-  }
-
-  /// The rules that could not be checked, each with the fields that were not recognized.
-  public List<String> unchecked() {
-    if (network.nodes().size() == 1 || (cluster.followsElections() && !cluster.hasClients())) {
-      return List.of();
-    }
-    if (!cluster.followsLogs()) {
-      return List.of(
-          cluster.followsElections()
-              ? "logs and commits " + unknownOf("prevLogIndex", "entries", "entryTerm", "success")
-              : "votes, logs and commits (term, voteGranted, and the fields of both requests)");
-    }
-    List<String> all = new ArrayList<>();
-    if (network.last(APPEND.and(packet -> packet.rpc().commit() != Rpc.NO_INDEX)).isEmpty()) {
-      all.add("commits (leaderCommit)");
-    }
-    if (network.last(APPEND.and(packet -> packet.rpc().previous().term() > 0)).isEmpty()) {
-      all.add("matching logs (prevLogTerm)");
-    }
-    if (network.last(VOTE.and(packet -> !packet.rpc().log().isEmpty())).isEmpty()) {
-      all.add("votes for older logs (lastLogIndex, lastLogTerm)");
-    }
-    return all;
-  }
-
-  /// Lists those of the fields that were not recognized, or else all of them.
-  private String unknownOf(String... titles) {
-    UnknownFields fields = network.dialect().unknownFields();
-    List<String> unknown = Stream.of(titles).filter(title -> !fields.isRecognized(title)).toList();
-    return "(" + String.join(", ", unknown.isEmpty() ? List.of(titles) : unknown) + ")";
   }
 }

@@ -71,6 +71,7 @@ public final class TrialEvents {
       case Step.Delivered(_, Packet packet) -> message("receives", packet.to(), packet);
       case Step.Killed(_, String node) -> report(node, "crashes", JsonData.of("up", false));
       case Step.Applied _ -> {}
+      case Step.Snapshot snapshot -> emit(JsonData.of("what", "says").and("text", snapshot + "."));
       case Step.Answered answer -> emit(answer.note().event());
       case Step.Note note when note.event().containsValue("starts") ->
           started(note.event().getString("node"));

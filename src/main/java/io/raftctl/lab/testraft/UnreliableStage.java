@@ -41,6 +41,11 @@ final class UnreliableStage extends Schedule {
   /// The longest delay of a very late packet, in election timeouts.
   private static final int LATE_TIMEOUTS = 2;
 
+  private static final int LATE_VOTE_ATTEMPTS = 3;
+
+  /// The attempts in which the candidate's calls have ended before the late votes arrived.
+  private int lateVotesMissed;
+
   UnreliableStage(TestedCluster cluster) {
     super(cluster);
   }
@@ -73,13 +78,7 @@ final class UnreliableStage extends Schedule {
         .last(APPEND.to(follower()).and(packet -> packet.micros() < startMicros()))
         .ifPresent(network::deliver);
     awaitHandling();
-    clients.propose(1);
-    MessageMatcher later =
-        APPEND.to(follower()).and(packet -> packet.rpc().previous().index() > first).but(DELIVERED);
-    Packet probe = expect(later, startMicros(), List.of(), "the leader sent no further entry");
-    network.deliver(probe);
-    expect(
-        REPLY.answering(probe::equals), startMicros(), List.of(), follower() + " did not answer");
+    probeLog(first + 1);
   }
 
   /// One vote arrives several times, and the others arrive during the next election.
@@ -97,8 +96,13 @@ final class UnreliableStage extends Schedule {
         startMicros(),
         List.of(),
         follower() + " did not try again");
-    repeat(REPLY.answering(elections.requestsOf(follower())));
+    MessageMatcher replies = REPLY.answering(elections.requestsOf(follower()));
+    repeat(replies);
     observe(List.of());
+    // A program whose calls have short deadlines never gets a late vote.
+    boolean haveArrived =
+        network.senders(startMicros(), replies.and(DELIVERED)).size() + 1 >= majority;
+    require(haveArrived || ++lateVotesMissed >= LATE_VOTE_ATTEMPTS, "no late vote arrived");
   }
 
   /// Replies to earlier requests arrive twice each, while new entries reach no follower.

@@ -110,7 +110,7 @@ public record RpcMethod<Q, A>(
 
   /// The same method, for code that may send a [io.raftctl.server.connection.MessageView] in place
   /// of a reply.
-  @SuppressWarnings("unchecked") // The apis encode views themselves.
+  @SuppressWarnings("unchecked") // The APIs encode views themselves.
   public static <Q> MethodDescriptor<Q, Object> withViews(MethodDescriptor<Q, ?> descriptor) {
     return (MethodDescriptor<Q, Object>) descriptor;
   }

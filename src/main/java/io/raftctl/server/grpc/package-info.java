@@ -3,7 +3,7 @@
 ///
 /// ```
 /// GrpcApi -> RpcMethod -> CommandMethods, AdminMethods, and the methods in server.etcd
-/// PeerAdmin    -> PeerChannels -> the AdminMethods of another node
+/// PeerAdmin -> PeerChannels -> the AdminMethods of another node
 /// ```
 ///
 /// Read [RpcMethod] first, then [GrpcApi].

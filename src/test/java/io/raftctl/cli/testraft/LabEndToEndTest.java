@@ -3,6 +3,7 @@ package io.raftctl.cli.testraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.grack.nanojson.JsonObject;
 import io.raftctl.api.Json;
 import io.raftctl.testing.EndToEnd;
 import io.raftctl.testing.Launcher;
@@ -45,6 +46,10 @@ class LabEndToEndTest {
         CommandValid bool
         Command      interface{}
         CommandIndex int
+
+        SnapshotValid               bool
+        Snapshot                    []byte
+        SnapshotTerm, SnapshotIndex int
       }
 
       type Raft struct {
@@ -52,6 +57,7 @@ class LabEndToEndTest {
         log       []string
         persister *Persister
         applyCh   chan ApplyMsg
+        snapshot  []byte
       }
 
       type Args struct{ Term, LastLogIndex, LastLogTerm int }
@@ -67,19 +73,35 @@ class LabEndToEndTest {
         defer rf.lock.Unlock()
         fmt.Println("start", command)
         rf.log = append(rf.log, command.(string))
-        rf.persister.SAVE([]byte(strings.Join(rf.log, format.Separator)), nil)
+        rf.save(rf.snapshot)
         // BUG
-        rf.applyCh <- ApplyMsg{true, command, len(rf.log)}
+        rf.applyCh <- ApplyMsg{CommandValid: true, Command: command, CommandIndex: len(rf.log)}
         return len(rf.log), 1, true
       }
 
+      func (rf *Raft) save(snapshot []byte) {
+        rf.persister.SAVE([]byte(strings.Join(rf.log, format.Separator)), snapshot)
+      }
+
+      func (rf *Raft) Snapshot(index int, data []byte) {
+        go func() {
+          rf.lock.Lock()
+          defer rf.lock.Unlock()
+          copy(rf.log[:index], make([]string, index))
+          rf.snapshot = data
+          rf.save(data)
+        }()
+      }
+
       func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, ch chan ApplyMsg) *Raft {
-        rf := &Raft{persister: persister, applyCh: ch}
+        rf := &Raft{persister: persister, applyCh: ch, snapshot: persister.ReadSnapshot()}
         if state := persister.ReadRaftState(); len(state) > 0 {
           rf.log = strings.Split(string(state), format.Separator)
         }
         for i, command := range rf.log {
-          ch <- ApplyMsg{true, command, i + 1}
+          if command != "" {
+            ch <- ApplyMsg{CommandValid: true, Command: command, CommandIndex: i + 1}
+          }
         }
         for i, peer := range peers {
           if i != me {
@@ -94,12 +116,26 @@ class LabEndToEndTest {
       """
       package raft
 
-      type Persister struct{ state []byte }
+      import "sync"
 
-      func (p *Persister) SAVE(state []byte, _ []byte) { p.state = state }
-      func (p *Persister) Copy() *Persister            { return &Persister{p.state} }
-      func (p *Persister) ReadRaftState() []byte       { return p.state }
-      func (p *Persister) ReadSnapshot() []byte        { return nil }
+      var lock sync.Mutex
+
+      type Persister struct{ state, snapshot []byte }
+
+      func (p *Persister) SAVE(state []byte, snapshot []byte) {
+        lock.Lock()
+        defer lock.Unlock()
+        *p = Persister{state, snapshot}
+      }
+
+      func (p *Persister) Copy() *Persister {
+        lock.Lock()
+        defer lock.Unlock()
+        return &Persister{p.state, p.snapshot}
+      }
+
+      func (p *Persister) ReadRaftState() []byte { return p.state }
+      func (p *Persister) ReadSnapshot() []byte  { return p.snapshot }
       """;
 
   @TempDir private Path folder;
@@ -171,6 +207,50 @@ class LabEndToEndTest {
   }
 
   @Test
+  void snapshotSurvivesARestart() throws Exception {
+    writeLab("6.5840/", "Save", "");
+
+    ProcessRun run = run("-n 1 --stage snapshots -o json");
+
+    run.assertExit(0);
+    Path logs = folder.resolve(Json.object(run.out()).getString("logs"));
+    assertThat(logs.resolve("messages.log"))
+        .content()
+        .contains("n0 takes a snapshot", "n0 loads a snapshot");
+    Order.of(logs.resolve("build"), "go", "vet", ".", "./labrpc", "./tester1")
+        .run(Duration.ofMinutes(5))
+        .assertExit(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "rf.save(nil) | after a restart without its snapshot",
+        "rf.applyCh <- ApplyMsg{SnapshotValid: true, SnapshotIndex: 1} | whose data is empty"
+      })
+  void lostSnapshotIsNamed(String bug, String expected) throws Exception {
+    writeLab("../", "Save", bug);
+
+    JsonObject result = Json.object(run("-n 1 --stage snapshots -o json").out());
+
+    assertThat(result).containsEntry("rule", "stored-snapshot");
+    assertThat(result.getString("message")).contains(expected);
+  }
+
+  @Test
+  void labWithoutCompactionSkipsOnlyThatStage() throws Exception {
+    writeLab("../", "Save", "");
+    String raft = Files.readString(folder.resolve("my lab/src/raft/raft.go"));
+    write("raft/raft.go", raft.replace("go func() {", "_ = func() {").replace("}()", "}"));
+
+    ProcessRun run = run("-n 1");
+
+    run.assertExit(0);
+    assertThat(run.out()).contains("restarts     pass", "snapshots    skipped: Snapshot does not");
+  }
+
+  @Test
   void rpcsAreJudged() throws Exception {
     writeLab("../", "Save", "");
 
@@ -183,9 +263,9 @@ class LabEndToEndTest {
       textBlock =
           """
           rf.log = append(rf.log, "") | 1 | applied index 2 first
-          _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:39;
+          _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:44;
           rf.lock.Lock()              | 1 | deadlock: Start has not returned
-          missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:39:.*missing
+          missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:44:.*missing
           """)
   void bugIsNamedWithItsPlace(String bug, int exit, String expected) throws Exception {
     writeLab("../", "Save", bug);
@@ -204,7 +284,7 @@ class LabEndToEndTest {
     ProcessRun run = run("-n 1 --race");
 
     run.assertExit(1);
-    assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:39");
+    assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:44");
   }
 
   @Test

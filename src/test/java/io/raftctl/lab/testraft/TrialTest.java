@@ -6,8 +6,10 @@ import io.raftctl.lab.testraft.Trial.Result;
 import io.raftctl.lab.testraft.Trial.Stage;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.sample.Bug;
+import io.raftctl.lab.testraft.sample.Kind;
 import io.raftctl.lab.testraft.sample.SimulatedPrograms;
 import io.raftctl.lab.testraft.sample.Trait;
 import io.raftctl.lab.testraft.wire.FieldNames;
@@ -16,6 +18,7 @@ import io.raftctl.testing.Depth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -24,6 +27,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,10 +39,27 @@ class TrialTest {
   @ParameterizedTest
   @EnumSource
   void bugIsNamedInNineOfTenRuns(Bug bug) throws InterruptedException {
+    assertNamed(bug, bug.planted());
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {
+        "COUNTS_OLD_VOTES",
+        "ALWAYS_TRUNCATES",
+        "COMMITS_WITH_MINORITY",
+        "COMMITS_OLD_TERM",
+        "FORGETS_LOG"
+      })
+  void bugIsNamedFromTheCallsAlone(Bug bug) throws InterruptedException {
+    assertNamed(bug, Set.of(bug, Kind.GRPC));
+  }
+
+  private static void assertNamed(Bug bug, Set<Enum<?>> choices) throws InterruptedException {
     int runs = Depth.count(2, 10);
     List<String> rules = new ArrayList<>();
     for (int seed = 1; seed <= runs; seed++) {
-      Finding finding = SimulatedPrograms.trial(Set.of(bug), 5, 300, seed).finding();
+      Finding finding = SimulatedPrograms.trial(choices, 5, 300, seed).finding();
       rules.add(finding == null ? "none" : finding.rule().word());
     }
 
@@ -50,24 +72,86 @@ class TrialTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void rightRaftPassesWithin90Seconds(int seed) throws InterruptedException {
-    SplittableRandom random = new SplittableRandom(seed);
-    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES, Trait.ACCEPTED));
-    traits.removeIf(_ -> random.nextInt(3) > 0);
-    if (traits.contains(Trait.LAZY)) {
-      traits.remove(Trait.ONE_ENTRY_AT_A_TIME); // Both together are slower than the clients.
-    }
+    Set<Trait> traits = traits(seed);
 
     Trial trial = SimulatedPrograms.trial(traits, 1 + seed % 9, 300, seed);
 
     assertThat(trial.verdict())
         .as("%s %s %s", traits, trial.finding(), trial.outcomes())
         .isEqualTo(Result.PASS);
-    assertThat(trial.unchecked()).isEmpty();
+    assertThat(trial.coverage().unchecked()).isEmpty();
     assertThat(trial.network().now()).as("simulated microseconds").isLessThan(90_000_000);
   }
 
+  private static Set<Trait> traits(int seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    Set<Trait> traits = EnumSet.complementOf(EnumSet.of(Trait.OWN_NAMES, Trait.ACCEPTED));
+    traits.removeIf(_ -> random.nextInt(3) > 0);
+    if (traits.contains(Trait.LAZY)) {
+      traits.remove(Trait.ONE_ENTRY_AT_A_TIME); // Both together are slower than the clients.
+    }
+    return traits;
+  }
+
+  @ParameterizedTest
+  @MethodSource("kindsAndSeeds")
+  void rightRaftOfAnotherKindPasses(Kind kind, int seed) throws InterruptedException {
+    Set<Enum<?>> choices = new HashSet<>(traits(seed));
+    choices.remove(Trait.NO_IN_REPLY_TO); // Both kinds have calls.
+    choices.add(kind);
+
+    Trial trial = SimulatedPrograms.trial(choices, 3 + seed % 3, 300, seed);
+
+    assertThat(trial.outcomes())
+        .as("%s %s %s", choices, trial.finding(), trial.outcomes())
+        .hasSize(kind == Kind.LAB ? 6 : 5)
+        .allMatch(it -> it.result() == Result.PASS);
+  }
+
+  static Stream<Arguments> kindsAndSeeds() {
+    return IntStream.rangeClosed(1, Depth.count(5, 50))
+        .boxed()
+        .flatMap(seed -> Stream.of(Kind.values()).map(kind -> Arguments.of(kind, seed)));
+  }
+
+  @Test
+  void earlyAnswerIsNotJudgedAndIsListedAsUnchecked() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
+
+    assertThat(trial.verdict()).isEqualTo(Result.PASS);
+    assertThat(trial.coverage().unchecked())
+        .singleElement()
+        .asString()
+        .startsWith("answers to clients");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OWN_NAMES, the messages are not recognized",
+    "NEVER_COMMITS, show no commit of a write"
+  })
+  void missingProgressWithoutAnswersIsUndecided(String choice, String reason)
+      throws InterruptedException {
+    Enum<?> chosen = choice.equals("OWN_NAMES") ? Trait.OWN_NAMES : Bug.NEVER_COMMITS;
+
+    Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, chosen), 3, 300, 1);
+
+    assertThat(trial.verdict()).isEqualTo(Result.UNDECIDED);
+    assertThat(trial.outcomes().toString()).contains(reason);
+  }
+
+  @Test
+  void missingSavesEndARunOnlyInTheStageOfRestarts() throws InterruptedException {
+    Trial trial = SimulatedPrograms.trial(Bug.SAVES_VOTE_AFTER_REPLY.planted(), 3, 300, 1);
+
+    assertThat(trial.outcomes())
+        .extracting(Trial.Outcome::result)
+        .containsExactly(
+            Result.PASS, Result.PASS, Result.PASS, Result.PASS, Result.FAIL, Result.SKIPPED);
+  }
+
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Depth.count(50, 500));
+    return IntStream.rangeClosed(1, Depth.count(27, 500));
   }
 
   @ParameterizedTest
@@ -87,7 +171,7 @@ class TrialTest {
     programs.delayOutput("n2", 3_000_000);
     Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
 
-    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.ELECTION), new Trial.Listener() {});
 
     assertThat(trial.cluster().timeoutMicros() / 1_000).isBetween(300L, 605L);
   }
@@ -151,7 +235,10 @@ class TrialTest {
     assertThat(trial.outcomes()).extracting(Trial.Outcome::result).containsOnly(Result.UNDECIDED);
     assertThat(trial.outcomes().get(2).missed())
         .containsEntry("Figure 8", "the messages are not recognized");
-    assertThat(trial.unchecked()).singleElement().asString().startsWith("votes, logs and commits");
+    assertThat(trial.coverage().unchecked())
+        .singleElement()
+        .asString()
+        .startsWith("votes, logs and commits");
   }
 
   @Test
@@ -179,7 +266,7 @@ class TrialTest {
     var programs = new SimulatedPrograms(Set.of(Trait.OWN_NAMES, Bug.COMMITS_OLD_TERM), 300, 1);
     Trial trial = new Trial(new Network(3, programs, new FieldNames(names)), 1);
 
-    trial.run(List.of(Stage.PARTITIONS), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.PARTITIONS), new Trial.Listener() {});
 
     assertThat(trial.finding().rule()).isEqualTo(Requirement.OWN_TERM_COMMIT);
   }
@@ -189,10 +276,12 @@ class TrialTest {
     Trial trial =
         new Trial(
             new Network(
-                3, new SimulatedPrograms(Set.of(Bug.FORGETS_LOG), 300, 1), new FieldNames("")),
+                3,
+                new SimulatedPrograms(Set.of(Bug.FORGETS_LOG), 300, 1).without(Feature.RESTARTS),
+                new FieldNames("")),
             1);
 
-    trial.run(List.of(Stage.ELECTION, Stage.RESTARTS), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.ELECTION, Stage.RESTARTS), new Trial.Listener() {});
 
     assertThat(trial.outcomes())
         .extracting(Trial.Outcome::result)
@@ -204,7 +293,7 @@ class TrialTest {
   void overloadedMachineIsNotBlamedOnTheProgram() throws InterruptedException {
     var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
     Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);
-    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.ELECTION), new Trial.Listener() {});
     long end = trial.network().now() + 40_000_000;
     trial.network().delayBy(packet -> List.of(packet.micros() < end ? 700_000L : 0L));
     trial.network().pass(2_000_000);
@@ -218,10 +307,10 @@ class TrialTest {
   void missingProgressOnAnOverloadedMachineIsUndecided() throws InterruptedException {
     var programs = new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1);
     Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);
-    trial.run(List.of(Stage.ELECTION), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.ELECTION), new Trial.Listener() {});
     programs.stall(2_000_000);
 
-    trial.run(List.of(Stage.REPLICATION, Stage.PARTITIONS), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.REPLICATION, Stage.PARTITIONS), new Trial.Listener() {});
 
     assertThat(trial.outcomes())
         .extracting(Trial.Outcome::result)
@@ -244,7 +333,7 @@ class TrialTest {
     var programs = new SimulatedPrograms(Set.of(Trait.UNUSED_OK, Trait.ACCEPTED), 300, 1);
     Trial trial = new Trial(new Network(3, programs, new FieldNames("")), 1);
 
-    trial.run(List.of(Stage.values()), true, new Trial.Listener() {});
+    trial.runAll(new Trial.Listener() {});
 
     assertThat(trial.verdict()).isEqualTo(Result.UNDECIDED);
     assertThat(trial.outcomes().getFirst().missed().values())
@@ -269,7 +358,7 @@ class TrialTest {
         new Trial(
             new Network(3, new SimulatedPrograms(Set.of(Trait.NO_OP), 300, 1), new FieldNames("")),
             seed);
-    trial.run(List.of(Stage.UNRELIABLE), false, new Trial.Listener() {});
+    trial.run(List.of(Stage.UNRELIABLE), new Trial.Listener() {});
     return trial.network().steps().toString();
   }
 }

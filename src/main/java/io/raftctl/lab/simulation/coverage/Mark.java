@@ -105,7 +105,7 @@ public enum Mark {
   /// A leader compacts the history because its memory is short.
   MEMORY_COMPACTED,
 
-  /// A node passes a request on to the leader.
+  /// A node forwards a request to the leader.
   REQUEST_FORWARDED,
   /// A node drops a write, because its client has cancelled it.
   WRITE_CANCELLED,
@@ -117,10 +117,11 @@ public enum Mark {
   DONE_AFTER_UNKNOWN_OUTCOME,
   SESSION_EXPIRED;
 
-  /// The word for it in reports. Three words differ from the names, because release 0.1.0 printed
+  /// The word for it in reports. Some words differ from the names, because earlier releases printed
   /// them.
   public String word() {
     return switch (this) {
+      case REQUEST_FORWARDED -> "request-passed-on";
       case LEADER_STEPPED_DOWN -> "leader-unheard";
       case PRE_CANDIDATE_YIELDS -> "canvasser-yields";
       case DONE_AFTER_UNKNOWN_OUTCOME -> "done-after-doubt";

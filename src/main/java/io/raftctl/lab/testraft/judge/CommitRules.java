@@ -127,7 +127,6 @@ public final class CommitRules {
   /// Adds the entry's message, the confirmations that the leader has got since, and its first
   /// answer to a client's write.
   private Finding withEventsSince(Packet sent, Finding finding) {
-
     return finding
         .with(sent)
         .with(confirmationsSince(sent.from(), sent.micros()))

@@ -4,6 +4,7 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.OTHER;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.VOTE;
 
+import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Position;
 import io.raftctl.lab.testraft.wire.Rpc;
@@ -33,7 +34,8 @@ final class FollowerLog {
   /// The time at which the newest of the delivered AppendEntries was sent.
   private long newestMicros;
 
-  /// The last step that can explain a loss: a kill, or a request that lacked promised entries.
+  /// The last step that can explain a loss: a kill, a snapshot, or a request that lacked promised
+  /// entries.
   private @Nullable Step danger;
 
   FollowerLog(Judge judge) {
@@ -55,6 +57,10 @@ final class FollowerLog {
           && !isInDanger(promise)) {
         danger = step;
       }
+    } else if (packet.is(MessageMatcher.SNAPSHOT.inTerm(term))
+        && promise != null
+        && !isInDanger(promise)) {
+      danger = step;
     }
   }
 
@@ -145,8 +151,12 @@ final class FollowerLog {
   }
 
   private Finding explained(Finding finding, Promise promise) {
-    boolean wasKilled = danger instanceof Step.Killed;
-    Requirement rule = wasKilled ? Requirement.STORED_LOG : Requirement.TRUNCATE_AT_CONFLICT;
+    Requirement rule =
+        switch (danger) {
+          case Step.Killed _ -> Requirement.STORED_LOG;
+          case Step.Delivered step when step.packet().is(OTHER) -> Requirement.STALE_SNAPSHOT;
+          case null, default -> Requirement.TRUNCATE_AT_CONFLICT;
+        };
     return finding.after(promise.by, danger, rule);
   }
 

@@ -11,6 +11,8 @@ import io.raftctl.lab.testraft.wire.Numbering;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Position;
 import io.raftctl.lab.testraft.wire.Step;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ public final class Judge {
   private final class Node {
     final TermRules terms = new TermRules();
     final FollowerLog log = new FollowerLog(Judge.this);
+    final SaveRules saves = new SaveRules();
     final TreeMap<String, ReplyPairing> pairings = new TreeMap<>();
 
     ReplyPairing pairing(String sender) {
@@ -64,6 +67,14 @@ public final class Judge {
     return node(node).terms.term();
   }
 
+  /// The first reply that has left before a save. It does not end a run by itself, because a
+  /// program needs no persistence in the early stages.
+  public Optional<Finding> unsavedReply() {
+    return nodes.values().stream()
+        .flatMap(node -> node.saves.first().stream())
+        .min(Comparator.comparingLong(finding -> finding.proof().getLast().micros()));
+  }
+
   /// @return the rule that this step breaks, or null
   public @Nullable Finding accept(Step step) {
     try {
@@ -74,6 +85,7 @@ public final class Judge {
         case Step.Killed kill -> killed(kill, node(kill.node()));
         case Step.Answered answer -> commits.answered(answer);
         case Step.Applied command -> appliedCommands.applied(command);
+        case Step.Snapshot snapshot -> appliedCommands.snapshot(snapshot);
         case Step.Note _ -> {}
       }
       return null;
@@ -114,8 +126,10 @@ public final class Judge {
     if (reply.is(YES) && reply.answers(VOTE.inTerm(term))) {
       node.terms.voted(reply, term);
       node.log.voted(reply);
+      node.saves.voted(reply);
     } else if (isOfLog && reply.is(YES)) {
       node.log.accepted(reply);
+      node.saves.accepted(reply, leaders);
     } else if (isOfLog) {
       node.log.refused(reply);
       commits.refused(reply);
@@ -127,10 +141,11 @@ public final class Judge {
     commits.delivered(step, logs);
     node.pairing(step.packet().from()).delivered(step);
     node.log.delivered(step);
+    node.saves.delivered(step.packet());
   }
 
   private void killed(Step.Killed step, Node node) {
-    appliedCommands.killed(step.node());
+    appliedCommands.killed(step);
     node.terms.killed(step);
     node.log.killed(step);
     node.pairings.clear();

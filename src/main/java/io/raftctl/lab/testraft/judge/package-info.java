@@ -2,7 +2,7 @@
 ///
 /// ```
 /// Step -> Judge -> ReplyPairing -> TermRules, Leaders             -> Finding
-///               -> LeaderLogs, CommitRules, FollowerLog
+///               -> LeaderLogs, CommitRules, FollowerLog, SaveRules, AppliedCommands
 /// ```
 ///
 /// A false accusation is worse than a missed bug. A program with threads may handle its input in

@@ -4,30 +4,36 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftctl.lab.Resources;
+import io.raftctl.lab.testraft.network.Feature;
+import io.raftctl.lab.testraft.network.Processes;
+import io.raftctl.lab.testraft.network.Programs;
+import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.HashMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A Go module with a copy of the student's Raft, the packages that it imports, and the adapter.
-///
-/// The lab's generations import through GOPATH, by relative paths or by a module's name. All these
-/// imports are rewritten to the module `lab`, where the adapter replaces the network and the
-/// harness.
+/// The adapter replaces the lab's network and harness.
 public final class LabModule {
   /// The adapter's files, and their places in the module.
   private static final List<String> ADAPTER =
-      List.of("main", "rpc", "store", "disk", "watchdog", "labrpc/labrpc", "tester1/tester");
+      List.of(
+          "main",
+          "rpc",
+          "store",
+          "snapshot",
+          "disk",
+          "watchdog",
+          "labrpc/labrpc",
+          "tester1/tester");
 
-  private static final List<String> REPLACED = List.of("labrpc", "tester1");
   private static final int ADAPTER_GO_VERSION = 13;
 
   /// Go compiles code without a `go.mod` by the rules of this version.
@@ -39,9 +45,6 @@ public final class LabModule {
 
   private static final Pattern HARNESS_CODE =
       Pattern.compile("\"testing\"|labrpc\\.MakeNetwork|\\brfsrv\\b|\\bRfproxy\\b");
-  private static final Pattern IMPORTS = Pattern.compile("(?m)^import\\s*(\\((//.*|[^)])*+\\)|.*)");
-  private static final Pattern IMPORT_PATH =
-      Pattern.compile("(?m)^((?:import)?[ \\t(]*[\\w.]*[ \\t]*)\"([^\"]+)\"");
   private static final Pattern GO_VERSION = Pattern.compile("(?m)^go\\s+1\\.([0-9]+)");
   private static final String BYTE_ORDER_MARK = new String("\uFEFF".getBytes(UTF_8), ISO_8859_1);
 
@@ -49,22 +52,18 @@ public final class LabModule {
   private final Path module;
   private final GoCompiler go;
 
-  /// The name in the module of each of the student's folders.
-  private final Map<Path, String> names = new HashMap<>();
-
-  private final Queue<Path> uncopied = new ArrayDeque<>();
-
   private LabModule(Path raft, Path module, GoCompiler go) {
     this.raft = raft;
     this.module = module;
     this.go = go;
   }
 
-  /// Builds the program for one node.
+  /// Builds the program, and returns its nodes. They run in the folder of the program, so that
+  /// files which they write stay in the run's folder.
   ///
   /// @param lab the student's folder
   /// @param run the folder that gets the module and the program
-  public static Path build(Path lab, Path run, boolean detectsRaces)
+  public static Programs build(Path lab, Path run, boolean detectsRaces)
       throws IOException, InterruptedException {
     Path raft = LabPackage.find(lab);
     Path module = Files.createDirectory(run.resolve("build")).toAbsolutePath();
@@ -72,7 +71,9 @@ public final class LabModule {
     new LabModule(raft, module, go).write();
     Path program = module.resolve("node.exe"); // Windows needs the ending.
     go.build(program, detectsRaces);
-    return program;
+    UserProgram node =
+        new UserProgram(List.of(program.toString()), Map.of("GORACE", "halt_on_error=1"), module);
+    return new Processes(_ -> node, EnumSet.allOf(Feature.class), Processes.Stdout.MESSAGES, run);
   }
 
   private void write() throws IOException {
@@ -82,9 +83,9 @@ public final class LabModule {
       Files.createDirectories(target.getParent());
       Files.writeString(target, Resources.text(LabModule.class, target.getFileName() + ".txt"));
     }
-    names.put(raft, "raft");
-    for (Path folder = raft; folder != null; folder = uncopied.poll()) {
-      copy(folder);
+    LabImports imports = new LabImports(raft, goMod(), go);
+    for (Path folder = imports.nextPackage(); folder != null; folder = imports.nextPackage()) {
+      copy(folder, imports);
     }
   }
 
@@ -116,8 +117,8 @@ public final class LabModule {
   }
 
   /// Latin-1 keeps all bytes. The first line makes errors and panics name the student's own file.
-  private void copy(Path folder) throws IOException {
-    Path target = Files.createDirectories(module.resolve(names.get(folder)));
+  private void copy(Path folder, LabImports imports) throws IOException {
+    Path target = Files.createDirectories(module.resolve(imports.nameOf(folder)));
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
         String name = file.getFileName().toString();
@@ -128,65 +129,9 @@ public final class LabModule {
         if (!(HARNESS_FILES.contains(name) && HARNESS_CODE.matcher(code).find())) {
           String origin = new String(("//line " + file + ":1:1\n").getBytes(UTF_8), ISO_8859_1);
           Files.writeString(
-              target.resolve(name), origin + withModuleImports(code, folder), ISO_8859_1);
+              target.resolve(name), origin + imports.rewrite(code, folder), ISO_8859_1);
         }
       }
     }
-  }
-
-  private String withModuleImports(String code, Path folder) {
-    return IMPORTS
-        .matcher(code)
-        .replaceAll(
-            declaration ->
-                Matcher.quoteReplacement(
-                    IMPORT_PATH
-                        .matcher(declaration.group())
-                        .replaceAll(
-                            line ->
-                                Matcher.quoteReplacement(
-                                    line.group(1) + '"' + inModule(line.group(2), folder) + '"'))));
-  }
-
-  /// The new import path. That of a library stays as it is.
-  private String inModule(String importPath, Path importer) {
-    String last = importPath.substring(importPath.lastIndexOf('/') + 1);
-    if (REPLACED.contains(last)) {
-      return "lab/" + last;
-    }
-    Path folder = go.isStandard(importPath) ? null : locate(importPath, importer);
-    if (folder == null) {
-      return importPath;
-    }
-    if (!names.containsKey(folder)) {
-      names.put(folder, "package" + names.size() + "/" + last);
-      uncopied.add(folder);
-    }
-    return "lab/" + names.get(folder);
-  }
-
-  /// Students rename their module, so this tries each end of the path beside the Raft package and
-  /// below the `go.mod`.
-  private @Nullable Path locate(String importPath, Path importer) {
-    if (importPath.startsWith(".")) {
-      Path folder = importer.resolve(importPath).normalize();
-      return Files.isDirectory(folder) ? folder : null;
-    }
-    Path goMod = goMod();
-    List<Path> roots =
-        goMod == null
-            ? List.of(raft.resolve(".."))
-            : List.of(goMod.resolveSibling("."), raft.resolve(".."));
-    List<String> parts = List.of(importPath.split("/", -1));
-    for (int first = 0; first < parts.size(); first++) {
-      for (Path root : roots) {
-        Path folder =
-            root.resolve(String.join("/", parts.subList(first, parts.size()))).normalize();
-        if (Files.isDirectory(folder)) {
-          return folder;
-        }
-      }
-    }
-    return null;
   }
 }

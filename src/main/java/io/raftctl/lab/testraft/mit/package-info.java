@@ -1,7 +1,7 @@
 /// Turns a solution of MIT's Raft lab (6.824, 6.5840) into a program for `test-raft`.
 ///
 /// ```
-/// LabPackage -> LabModule (with the adapter in Go) -> GoCompiler -> the program
+/// LabPackage -> LabModule (LabImports, the adapter in Go) -> GoCompiler -> the program
 /// ```
 ///
 /// Read [LabModule] first, then the adapter's `main.go.txt` in the resources. The student's folder

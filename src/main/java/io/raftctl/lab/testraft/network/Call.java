@@ -90,6 +90,21 @@ public final class Call {
     steps.add(new Step.Answered(output.node(), isDone() && !isRead(), note));
   }
 
+  /// Keeps an answer that is not judged. The call stays open until [#markCommitted].
+  Step keepAnswer(String text, long micros) {
+    answer = Packet.excerpt(text);
+    String line = "%s > c%d %s".formatted(node, number, answer);
+    return new Step.Note(micros, line, JsonData.of("what", "says").and("text", line));
+  }
+
+  void markCommitted(long micros) {
+    result = Result.DONE;
+    JsonData event =
+        JsonData.of("what", "finishes").and("outcome", "done").and("reply", "committed");
+    String text = "%s has committed the write of c%d".formatted(node, number);
+    steps.add(new Step.Note(micros, text, event.and("call", number)));
+  }
+
   public boolean isAnswered() {
     return steps.size() > 1;
   }

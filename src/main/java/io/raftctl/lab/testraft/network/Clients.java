@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// Keeps the requests of all clients, and judges the answers. It needs no knowledge of the messages
 /// between the nodes.
@@ -28,14 +29,20 @@ public final class Clients {
 
   private final LinkedHashMap<Integer, Integer> lastValues = new LinkedHashMap<>();
   private final int nodes;
+  private final boolean judgesAnswers;
   private int keys;
 
-  Clients(int nodes) {
+  Clients(int nodes, boolean judgesAnswers) {
     this.nodes = nodes;
+    this.judgesAnswers = judgesAnswers;
   }
 
   public Map<String, Call> calls() {
     return Collections.unmodifiableMap(calls);
+  }
+
+  public Optional<Call> lastCall() {
+    return calls.sequencedValues().reversed().stream().findFirst();
   }
 
   public int newKey() {
@@ -84,6 +91,9 @@ public final class Clients {
   /// @return false if the check has run out of time or memory
   /// @throws Finding if they are not linearizable
   public boolean check() throws InterruptedException {
+    if (!judgesAnswers) {
+      return true;
+    }
     Deadline end = Deadline.after(CHECK_TIME_MAX);
     List<Operation> history = calls.values().stream().map(Call::operation).toList();
     Verdict verdict =

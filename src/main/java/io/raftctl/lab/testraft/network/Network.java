@@ -15,6 +15,7 @@ import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Numbering;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
+import io.raftctl.lab.testraft.wire.Step.Snapshot.Use;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,7 +36,7 @@ import java.util.stream.IntStream;
 /// and delivering it later.
 public final class Network {
   private static final long LATENCY_MICROS = 1_000;
-  private static final long START_MICROS_MAX = 20_000_000;
+  private static final long START_SECONDS_MAX = 20;
 
   /// The machine is overloaded if one in [#OVERLOAD_ODDS] packets arrives this much later than
   /// planned.
@@ -46,11 +47,10 @@ public final class Network {
 
   private record Planned(long micros, Packet packet, boolean isCopy) {}
 
-  /// Maelstrom counts from `n0`, and programs use the number as an index.
   private final List<String> nodes;
-
   private final Dialect dialect;
   private final Clients clients;
+  private final CommitWatcher commitWatcher = new CommitWatcher();
   private final List<Step> steps = new ArrayList<>();
   private Judge judge;
 
@@ -77,11 +77,24 @@ public final class Network {
   private long lastMicros;
 
   public Network(int count, Programs programs, FieldNames names) {
-    this.nodes = IntStream.range(0, count).mapToObj(index -> "n" + index).toList();
+    this.nodes = names(programs.firstNumber(), count);
     this.programs = programs;
     this.dialect = new Dialect(names);
-    this.clients = new Clients(count);
+    this.clients = new Clients(count, programs.has(Feature.ANSWERS));
     this.judge = new Judge(count, dialect, Numbering.UNKNOWN);
+  }
+
+  public static List<String> names(int firstNumber, int count) {
+    return IntStream.range(0, count).mapToObj(index -> "n" + (firstNumber + index)).toList();
+  }
+
+  public boolean has(Feature feature) {
+    return programs.has(feature);
+  }
+
+  /// Whether clients can send the program a `read`, `write` or `cas`.
+  public boolean takes(String type) {
+    return has(type.equals("write") ? Feature.WRITES : Feature.ANSWERS);
   }
 
   public List<String> nodes() {
@@ -168,9 +181,8 @@ public final class Network {
     }
     while (!starting.isEmpty()) {
       int left = starting.size();
-      if (!await(START_MICROS_MAX, () -> starting.size() < left)) {
-        String advice = "read standard input by lines, print a line with init_ok, and flush it";
-        throw Finding.ofProtocol(starting.first(), "did not answer 'init' within 20 s", advice);
+      if (!await(START_SECONDS_MAX * 1_000_000, () -> starting.size() < left)) {
+        throw programs.notReady(starting.first(), START_SECONDS_MAX);
       }
     }
   }
@@ -185,7 +197,7 @@ public final class Network {
 
   /// Delivers a packet now, even if it is not allowed or has arrived before.
   public void deliver(Packet packet) {
-    if (awake.contains(packet.to())) {
+    if (awake.contains(packet.to()) && programs.canReceive(packet)) {
       long now = now();
       packet.markDelivered(now);
       record(new Step.Delivered(now, packet));
@@ -199,7 +211,15 @@ public final class Network {
     Call call = clients.begin(node, type, key, now());
     record(call.steps().getFirst());
     send("c" + call.number, node, call.request);
+    if (!has(Feature.ANSWERS)) {
+      commitWatcher.asked(call);
+    }
     return call;
+  }
+
+  /// Tells a node to take a snapshot after the next command that it applies.
+  public void requestSnapshot(String node) {
+    send(INIT_CLIENT, node, JsonData.of("type", "snapshot"));
   }
 
   /// Carries messages until a condition holds. It is tested after each step.
@@ -249,18 +269,32 @@ public final class Network {
       programs.write(from, line);
     } else if (nodes.contains(to)) {
       plan(new Packet(now(), from, to, line, body, dialect.read(body)));
-    } else if (to.equals(INIT_CLIENT) && "applied".equals(body.get("type"))) {
-      record(new Step.Applied(now(), from, body.getLong("index"), body.getString("command", "")));
     } else if (to.equals(INIT_CLIENT)) {
-      starting.removeIf(node -> node.equals(from) && "init_ok".equals(body.get("type")));
+      takeReport(from, body);
     } else if (call == null) {
       throw output.refusal(
           "has an unknown dest", "send only to clients and to the node_ids of init");
+    } else if (!has(Feature.ANSWERS)) {
+      record(call.keepAnswer(body.getString("text", ""), now()));
     } else if (!call.isAnswered() && body.getLong("in_reply_to", call.number) == call.number) {
       // As in Maelstrom, a client ignores a second answer, and one to another request.
       call.answer(output, body, now());
       record(call.steps().getLast());
       requireMajority(call);
+    }
+  }
+
+  private void takeReport(String node, JsonObject body) {
+    long index = body.getLong("index");
+    long dataIndex = body.getLong("data_index", index);
+    switch (body.getString("type", "")) {
+      case "init_ok" -> starting.remove(node);
+      case "applied" -> record(new Step.Applied(now(), node, index, body.getString("command", "")));
+      case "snapshot_taken" -> record(new Step.Snapshot(now(), node, Use.TAKES, index, dataIndex));
+      case "snapshot_loaded" -> record(new Step.Snapshot(now(), node, Use.LOADS, index, dataIndex));
+      case "snapshot_installed" ->
+          record(new Step.Snapshot(now(), node, Use.INSTALLS, index, dataIndex));
+      default -> {}
     }
   }
 
@@ -280,6 +314,12 @@ public final class Network {
   private void plan(Packet packet) {
     packets.put(packet.micros(), packet);
     record(packet);
+    if (packet.is(APPEND) && !has(Feature.ANSWERS)) {
+      for (Call write : commitWatcher.sent(packet)) {
+        write.markCommitted(now());
+        record(write.steps().getLast());
+      }
+    }
     List<Long> copies = delays.apply(packet);
     long due = packet.micros() + LATENCY_MICROS;
     copies.forEach(delay -> planned.add(new Planned(due + delay, packet, copies.size() > 1)));

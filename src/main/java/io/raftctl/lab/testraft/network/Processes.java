@@ -9,15 +9,25 @@ import io.raftctl.system.UserProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes as processes of this machine. All of them are killed when raftctl ends.
-public final class Processes implements Programs, AutoCloseable {
-  private final UserProgram program;
+public final class Processes implements Programs {
+  /// The use of a node's standard output.
+  public enum Stdout {
+    MESSAGES,
+    LOG
+  }
+
+  private final Function<String, UserProgram> programs;
+  private final Set<Feature> features;
+  private final Stdout stdout;
   private final Path folder;
   private final long startNanos = System.nanoTime();
   private final Map<String, ProgramProcess> running = new ConcurrentHashMap<>();
@@ -26,18 +36,28 @@ public final class Processes implements Programs, AutoCloseable {
   private final AtExit atExit = new AtExit("end-nodes", this::killAll);
   private volatile boolean isEnding;
 
+  /// @param programs gives the command of each node
   /// @param folder gets a data directory and a file with the standard error of each node
-  public Processes(UserProgram program, Path folder) {
-    this.program = program;
+  public Processes(
+      Function<String, UserProgram> programs, Set<Feature> features, Stdout stdout, Path folder) {
+    this.programs = programs;
+    this.features = features;
+    this.stdout = stdout;
     this.folder = folder;
     this.isEnding = !atExit.set();
   }
 
   @Override
+  public boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  @Override
   public synchronized void start(String node) {
     requireNoSignal();
+    UserProgram program = programs.apply(node);
     try {
-      running.put(node, new ProgramProcess(node, program, folder, lines, printedChars));
+      running.put(node, new ProgramProcess(node, program, stdout, folder, lines, printedChars));
     } catch (StartFailure e) {
       throw ClusterException.unavailable(
           "cannot run '%s': %s".formatted(program.words().getFirst(), e.getMessage()),
@@ -60,6 +80,15 @@ public final class Processes implements Programs, AutoCloseable {
     ProgramProcess process = running.get(node);
     if (process != null) {
       process.write(line);
+    }
+  }
+
+  /// Adds a line to the messages of a running node, as if it had printed it. Any thread may call
+  /// this.
+  public void print(String node, String line) {
+    ProgramProcess process = running.get(node);
+    if (process != null) {
+      var _ = process.print(line);
     }
   }
 

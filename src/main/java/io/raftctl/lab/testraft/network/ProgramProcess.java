@@ -47,19 +47,34 @@ final class ProgramProcess {
 
   private final String node;
   private final Path log;
+  private final Object logLock = new Object();
   private final CommandMark mark = new CommandMark();
   private final Process process;
   private final LinkedBlockingQueue<String> input = new LinkedBlockingQueue<>();
   private final AtomicLong unreadChars = new AtomicLong();
   private final Thread writer;
 
+  /// The lines of all nodes, and their total size.
+  private final Deque<Line> lines;
+
+  private final AtomicLong printedChars;
+  private long lineCount;
+  private long rateSinceNanos = System.nanoTime();
+
   private volatile String lastErrors = "";
   private volatile @Nullable IOException logFailure;
 
   ProgramProcess(
-      String node, UserProgram program, Path folder, Deque<Line> lines, AtomicLong printed)
+      String node,
+      UserProgram program,
+      Processes.Stdout stdout,
+      Path folder,
+      Deque<Line> lines,
+      AtomicLong printedChars)
       throws IOException {
     this.node = node;
+    this.lines = lines;
+    this.printedChars = printedChars;
     this.log = folder.resolve(node + ".log");
     Path data = Files.createDirectories(folder.resolve(node).toAbsolutePath());
     Map<String, String> own = new TreeMap<>(program.variables());
@@ -67,8 +82,8 @@ final class ProgramProcess {
     Map<String, String> variables = mark.addedTo(own);
     process = new UserProgram(program.words(), variables, program.directory()).startWithPipes();
     writer = start("input", this::writeInput);
-    start("output", () -> readOutput(lines, printed));
-    start("errors", this::keepErrors);
+    start("output", stdout == Processes.Stdout.MESSAGES ? this::readMessages : this::logOutput);
+    start("errors", () -> log(process.getErrorStream()));
   }
 
   private Thread start(String stream, Pump pump) {
@@ -103,51 +118,71 @@ final class ProgramProcess {
     }
   }
 
-  private void readOutput(Deque<Line> lines, AtomicLong printed) throws IOException {
+  private void readMessages() throws IOException {
     LineReader stream = new LineReader(process.getInputStream(), LINE_CHARS_MAX);
-    long number = 0;
-    long since = System.nanoTime();
     for (String text = stream.read(); text != null; text = stream.read()) {
-      Output line = new Output(node, ++number, text.replace("\uFEFF", "").strip());
-      String limit = text.length() > LINE_CHARS_MAX ? "1 MiB" : "";
-      if (printed.addAndGet(Math.max(text.length(), LINE_CHARS_MIN)) > RUN_CHARS_MAX) {
-        limit = "256 MiB in a run";
-      } else if (number % LINES_A_SECOND_MAX == 0) {
-        limit = System.nanoTime() - since < 1_000_000_000 ? "10,000 lines a second" : limit;
-        since = System.nanoTime();
-      }
-      if (!limit.isEmpty()) {
-        Finding flood = line.refusal("exceeds " + limit, "send fewer and shorter lines");
-        lines.addFirst(new Line(this, () -> fail(flood)));
+      if (!print(text)) {
         return;
       }
-      lines.add(new Line(this, () -> line));
     }
+    reportEnd();
+  }
+
+  private void logOutput() {
+    log(process.getInputStream());
+    process.onExit().join();
+    reportEnd();
+  }
+
+  private void reportEnd() {
     lines.add(new Line(this, () -> fail(awaitEnd())));
+  }
+
+  /// Adds a line to the messages of the run.
+  ///
+  /// @return false if it exceeds a limit, which ends the run
+  synchronized boolean print(String text) {
+    Output line = new Output(node, ++lineCount, text.replace("\uFEFF", "").strip());
+    String limit = text.length() > LINE_CHARS_MAX ? "1 MiB" : "";
+    if (printedChars.addAndGet(Math.max(text.length(), LINE_CHARS_MIN)) > RUN_CHARS_MAX) {
+      limit = "256 MiB in a run";
+    } else if (lineCount % LINES_A_SECOND_MAX == 0) {
+      limit = System.nanoTime() - rateSinceNanos < 1_000_000_000 ? "10,000 lines a second" : limit;
+      rateSinceNanos = System.nanoTime();
+    }
+    if (!limit.isEmpty()) {
+      Finding flood = line.refusal("exceeds " + limit, "send fewer and shorter lines");
+      lines.addFirst(new Line(this, () -> fail(flood)));
+      return false;
+    }
+    lines.add(new Line(this, () -> line));
+    return true;
   }
 
   private static Output fail(Finding finding) {
     throw finding;
   }
 
-  /// The end of the log explains a failure, so a full log is renamed instead of cut off.
-  private void keepErrors() {
-    try (InputStream errors = process.getErrorStream()) {
+  private void log(InputStream stream) {
+    try (stream) {
       byte[] buffer = new byte[1 << 16];
-      for (int count = 0; count >= 0; count = errors.read(buffer)) {
-        Files.write(
-            log,
-            Arrays.copyOf(buffer, count),
-            StandardOpenOption.CREATE,
-            StandardOpenOption.APPEND);
-        String text = lastErrors + new String(buffer, 0, count, UTF_8);
-        lastErrors = text.substring(Math.max(0, text.length() - ERROR_CHARS_MAX));
-        if (Files.size(log) > LOG_BYTES_MAX) {
-          Files.move(log, Path.of(log + ".old"), StandardCopyOption.REPLACE_EXISTING);
-        }
+      for (int count = 0; count >= 0; count = stream.read(buffer)) {
+        appendToLog(Arrays.copyOf(buffer, count));
       }
     } catch (IOException e) {
       logFailure = e;
+    }
+  }
+
+  /// The end of the log explains a failure, so a full log is renamed instead of cut off.
+  private void appendToLog(byte[] bytes) throws IOException {
+    synchronized (logLock) {
+      Files.write(log, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      String text = lastErrors + new String(bytes, UTF_8);
+      lastErrors = text.substring(Math.max(0, text.length() - ERROR_CHARS_MAX));
+      if (Files.size(log) > LOG_BYTES_MAX) {
+        Files.move(log, Path.of(log + ".old"), StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 

@@ -95,7 +95,8 @@ public final class Dialect {
     Fields fields = new Fields(EtcdMessages.translate(body), names);
     Set<Field> usual = fieldsByType.computeIfAbsent(fields.type, _ -> new LinkedHashSet<>());
     usual.addAll(fields.values.keySet());
-    Kind kind = kind(fields, usual, body.getLong("in_reply_to") > 0);
+    boolean hasInReplyTo = body.getLong("in_reply_to") > 0;
+    Kind kind = kind(fields, usual, hasInReplyTo);
     if (kind != Kind.OTHER) {
       types.putIfAbsent(kind, fields.type);
       fields.ambiguous.forEach(ambiguous::putIfAbsent);
@@ -113,7 +114,14 @@ public final class Dialect {
         fields.number(Field.COMMIT, Rpc.NO_INDEX),
         fields.isTrue(fields.has(Field.GRANTED) ? Field.GRANTED : Field.SUCCESS),
         fields.number(Field.MATCH_INDEX, Rpc.NO_INDEX),
-        fields.hasSnapshot);
+        carriesSnapshot(fields, hasInReplyTo));
+  }
+
+  private static boolean carriesSnapshot(Fields fields, boolean hasInReplyTo) {
+    String type = FieldNames.plain(fields.type);
+    boolean isReply = hasInReplyTo || REPLY.matcher(type).find();
+    return (fields.hasSnapshot && fields.has(Field.PREVIOUS_INDEX))
+        || (!isReply && (fields.hasSnapshot || type.contains("snap")));
   }
 
   /// @param usual the fields that any message of this type has had

@@ -4,7 +4,7 @@ import java.util.List;
 
 /// A field of the RPCs, with its usual spellings. Case, `_` and `-` do not count in a name.
 enum Field {
-  TERM("term", "(current|candidate|leader)?term(id|number)?"),
+  TERM("term", "(cur(rent)?|candidate|leader)?term(id|number)?"),
   LAST_INDEX("lastLogIndex", "last(log)?(entry)?(index|idx)|log(length|len)"),
   LAST_TERM("lastLogTerm", "last(log)?(entry)?term|logterm"),
   GRANTED("voteGranted", "(is)?(pre)?(vote)?grant(ed)?|vote"),
@@ -14,7 +14,7 @@ enum Field {
   ENTRIES("entries", "(log)?entries|logs|suffix"),
   ENTRY_TERM("entryTerm", "(entry|log)?term(id|number)?"),
   COMMIT("leaderCommit", "(leader)?commit(ted)?(index|idx|length|len)?"),
-  SUCCESS("success", "(is)?success(ful)?|ok|accepted"),
+  SUCCESS("success", "(is)?success(ful)?|ok|accepted|result"),
   MATCH_INDEX("matchIndex", "match(ed)?(index|idx)?"),
   PRE_VOTE("preVote", "(is)?pre(vote|election)?|dryrun");
 

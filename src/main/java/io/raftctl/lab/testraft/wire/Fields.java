@@ -74,7 +74,7 @@ final class Fields {
     } else if (value instanceof String text && names.fields(text).contains(Field.PRE_VOTE)) {
       values.put(Field.PRE_VOTE, true);
     }
-    hasSnapshot |= (name.contains("snap") || name.contains("included")) && !ZEROS.contains(value);
+    hasSnapshot |= (name.contains("snap") || name.contains("include")) && !ZEROS.contains(value);
     List<Field> meant =
         Stream.concat(names.fields(name).stream(), names.fields(parent + name).stream())
             .filter(field -> field.fits(value))

@@ -20,6 +20,7 @@ public interface MessageMatcher extends Predicate<Packet> {
 
   MessageMatcher HEARTBEAT_REPLY = packet -> packet.rpc().kind() == Rpc.Kind.HEARTBEAT_REPLY;
   MessageMatcher OTHER = packet -> packet.rpc().kind() == Rpc.Kind.OTHER;
+  MessageMatcher SNAPSHOT = packet -> packet.rpc().hasSnapshot();
   MessageMatcher REPLY = ALL.but(CAMPAIGN).but(APPEND).but(OTHER);
   MessageMatcher YES = REPLY.and(packet -> packet.rpc().isYes());
 

@@ -22,6 +22,9 @@ public final class Packet implements Step {
 
   private final long inReplyTo;
 
+  /// Whether the sender reports that it has saved nothing while it handled the request.
+  private final boolean isUnsaved;
+
   /// It changes if later messages explain this one.
   private Rpc rpc;
 
@@ -38,6 +41,7 @@ public final class Packet implements Step {
     this.line = line;
     this.id = body.getLong("msg_id");
     this.inReplyTo = body.getLong("in_reply_to");
+    this.isUnsaved = "unchanged".equals(body.get("persister"));
     this.rpc = rpc;
   }
 
@@ -59,6 +63,10 @@ public final class Packet implements Step {
 
   public long inReplyTo() {
     return inReplyTo;
+  }
+
+  public boolean isUnsaved() {
+    return isUnsaved;
   }
 
   public Rpc rpc() {

@@ -68,7 +68,8 @@ public record Rpc(
           case APPEND_REPLY -> " success=" + isYes;
           case HEARTBEAT_REPLY, OTHER -> "";
         };
-    return kind.title + " term=" + term + fields;
+    String title = kind == Kind.OTHER && hasSnapshot ? "InstallSnapshot" : kind.title;
+    return title + " term=" + term + fields;
   }
 
   private String firstEntry(String name) {

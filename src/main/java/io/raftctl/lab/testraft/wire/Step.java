@@ -1,10 +1,17 @@
 package io.raftctl.lab.testraft.wire;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.lab.Named;
 
 /// Something that has happened in a run. Its `toString` is a line of a proof.
 public sealed interface Step
-    permits Packet, Step.Delivered, Step.Killed, Step.Answered, Step.Applied, Step.Note {
+    permits Packet,
+        Step.Delivered,
+        Step.Killed,
+        Step.Answered,
+        Step.Applied,
+        Step.Snapshot,
+        Step.Note {
   /// The time since the start of the run. No two steps have the same time.
   long micros();
 
@@ -47,6 +54,25 @@ public sealed interface Step
     public String toString() {
       return "%s applies index %d: %s"
           .formatted(node, index, command.isEmpty() ? "no-op" : Packet.excerpt(command));
+    }
+  }
+
+  /// A node reports a snapshot of its state machine.
+  ///
+  /// @param index the last index that the snapshot includes, according to the node's Raft
+  /// @param dataIndex the same according to its data; -1 if the data is no snapshot
+  record Snapshot(long micros, String node, Use use, long index, long dataIndex) implements Step {
+    public enum Use implements Named {
+      TAKES,
+      /// From the disk, at a start.
+      LOADS,
+      /// From the node's Raft.
+      INSTALLS
+    }
+
+    @Override
+    public String toString() {
+      return "%s %s a snapshot up to index %d".formatted(node, use.word(), index);
     }
   }
 

@@ -34,7 +34,7 @@ final class WatchAccess {
 
   /// The permissions for a new watch.
   ///
-  /// @throws RequestException with a [EtcdError] if only this watch is refused
+  /// @throws RequestException with an [EtcdError] if only this watch is refused
   Permissions admit(KeyRange keys) {
     Permissions now = caller.permissionCheck().permissions(PermissionCheck.Use.NEW);
     if (!now.readable().covers(keys)) {

@@ -80,5 +80,6 @@ class CoverageTest {
     assertThat(List.of(Mark.LEADER_STEPPED_DOWN, Mark.PRE_CANDIDATE_YIELDS, Mark.LEADER_DEPOSED))
         .extracting(Mark::word)
         .containsExactly("leader-unheard", "canvasser-yields", "leader-deposed");
+    assertThat(Mark.REQUEST_FORWARDED.word()).isEqualTo("request-passed-on");
   }
 }

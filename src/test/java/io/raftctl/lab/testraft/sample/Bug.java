@@ -1,6 +1,11 @@
 package io.raftctl.lab.testraft.sample;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 /// A mistake that [SampleRaft] can make, with the rule that `test-raft` must name.
+@SuppressWarnings("ImmutableEnumChecker") // The list is immutable.
 public enum Bug {
   SECOND_VOTE("one-vote"),
   NO_OWN_VOTE("one-vote"),
@@ -46,11 +51,32 @@ public enum Bug {
   KEEPS_NEXT_INDEX("log-repair"),
   HANGS_AFTER_FIRST_ENTRY("protocol"),
   COMMITS_ONLY_WITH_ALL("client-answer"),
-  NEVER_COMMITS("client-answer");
+  NEVER_COMMITS("client-answer"),
+
+  SAVES_VOTE_AFTER_REPLY("stored-vote", Kind.LAB),
+  SAVES_ENTRIES_AFTER_REPLY("stored-log", Kind.LAB),
+  APPLIES_ENTRY_TWICE("apply-order", Kind.LAB),
+  APPLIES_REPLACED_ENTRY("same-command", Kind.LAB),
+  FORGETS_SNAPSHOT("stored-snapshot", Kind.LAB),
+  SENDS_SNAPSHOT_WITH_COMMIT_INDEX("stored-snapshot", Kind.LAB),
+  INSTALLS_OLD_SNAPSHOT("stale-snapshot", Kind.LAB),
+  SNAPSHOT_CLEARS_LOG("stale-snapshot", Kind.LAB),
+  NEVER_SENDS_SNAPSHOT("log-repair", Kind.LAB);
 
   public final String rule;
 
-  Bug(String rule) {
+  private final List<Kind> kinds;
+
+  /// @param kinds the kind of program in which alone it shows
+  Bug(String rule, Kind... kinds) {
     this.rule = rule;
+    this.kinds = List.of(kinds);
+  }
+
+  /// This bug in a program that can show it.
+  public Set<Enum<?>> planted() {
+    Set<Enum<?>> choices = new HashSet<>(kinds);
+    choices.add(this);
+    return choices;
   }
 }

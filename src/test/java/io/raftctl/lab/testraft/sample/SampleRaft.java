@@ -7,6 +7,7 @@ import io.raftctl.api.Json;
 import io.raftctl.api.JsonData;
 import io.raftctl.raft.role.NodeRole;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +49,10 @@ final class SampleRaft {
   private long electionMicros = Long.MAX_VALUE;
   private long heartbeatMicros;
   private long leaderSeenMicros;
+  private boolean isSnapshotRequested;
+
+  /// Whether the vote or the log has been saved while the current request was handled.
+  private boolean hasSaved;
 
   /// @param stored the last result of [#stored]; empty at the first start
   SampleRaft(
@@ -102,7 +107,7 @@ final class SampleRaft {
       long pause = timeoutMicros / (has(Trait.STEPS_DOWN_EARLY) ? 2 : 5);
       heartbeatMicros = has(Bug.SENDS_ONE_HEARTBEAT) ? Long.MAX_VALUE : now + pause;
       // The missing minimum does harm only with heartbeats that leave entries out.
-      if (has(Trait.EMPTY_HEARTBEATS) || has(Bug.COMMITS_WITHOUT_MINIMUM)) {
+      if (has(Trait.EMPTY_HEARTBEATS) || commitsWithoutMinimum()) {
         peers.forEach(peer -> replicate(peer, 0));
       }
       peers.forEach(this::sendHeartbeat);
@@ -127,6 +132,11 @@ final class SampleRaft {
       peers = Json.texts(body, "node_ids").stream().filter(it -> !it.equals(id)).toList();
       resetTimer();
       answer(from, body, JsonData.of("type", "init_ok"));
+      if (base() > 0 && !has(Bug.FORGETS_SNAPSHOT)) {
+        report(JsonData.of("type", "snapshot_loaded").and("index", base()));
+      }
+    } else if (from.equals("c0")) {
+      isSnapshotRequested = true;
     } else if (from.startsWith("c")) {
       onClient(from, body);
     } else {
@@ -137,6 +147,7 @@ final class SampleRaft {
   private void onPeer(String from, JsonObject body) {
     String type = body.getString("type");
     int theirs = body.getInt("term");
+    hasSaved = false;
     if (has(Bug.ANY_MESSAGE_RESETS_TIMER)
         || (has(Bug.OLD_LEADER_RESETS_TIMER) && type.equals("append_entries"))) {
       resetTimer();
@@ -202,6 +213,7 @@ final class SampleRaft {
     boolean isFree = votedFor.isEmpty() || votedFor.equals(from) || has(Bug.SECOND_VOTE);
     boolean grants = body.getInt("term") == term && isFree && isUpToDate(body);
     if (grants) {
+      hasSaved = !votedFor.equals(from) && !has(Bug.SAVES_VOTE_AFTER_REPLY);
       votedFor = from;
       resetTimer();
     }
@@ -316,26 +328,39 @@ final class SampleRaft {
       if (++index > lastIndex() || termAt(index) != entry.getInt("term")) {
         truncateAfter(index - 1);
         log.add(entry);
+        hasSaved = !has(Bug.SAVES_ENTRIES_AFTER_REPLY);
       }
     }
     commit(
         Math.min(
             body.getInt("leader_commit"),
-            has(Bug.COMMITS_WITHOUT_MINIMUM) ? lastIndex() : Math.min(index, lastIndex())));
+            commitsWithoutMinimum() ? lastIndex() : Math.min(index, lastIndex())));
     return JsonData.of("success", true)
         .and("match_index", has(Bug.CONFIRMS_WHOLE_LOG) ? lastIndex() : index);
   }
 
+  private boolean commitsWithoutMinimum() {
+    return has(Bug.COMMITS_WITHOUT_MINIMUM) || has(Bug.APPLIES_REPLACED_ENTRY);
+  }
+
   private JsonData install(JsonObject body) {
     int index = body.getInt("included");
-    if (index > commitIndex
-        && (index > lastIndex() || termAt(index) != body.getInt("included_term"))) {
+    boolean lacksIt =
+        index > commitIndex
+            && (index > lastIndex() || termAt(index) != body.getInt("included_term"));
+    if (lacksIt || (has(Bug.INSTALLS_OLD_SNAPSHOT) && index > base())) {
       log.clear();
       snapshot =
           JsonData.of("included", index)
               .and("included_term", body.get("included_term"))
               .and("state", body.get("state"));
       loadSnapshot();
+      report(
+          JsonData.of("type", "snapshot_installed")
+              .and("index", index)
+              .and("data_index", state.getInt("index")));
+    } else if (has(Bug.SNAPSHOT_CLEARS_LOG)) {
+      truncateAfter(Math.max(index, commitIndex));
     }
     return JsonData.of("success", true).and("match_index", index);
   }
@@ -354,7 +379,15 @@ final class SampleRaft {
     if (previous < base()) {
       JsonData request = JsonData.of("type", "install_snapshot");
       request.putAll(snapshot);
-      send(peer, request);
+      if (has(Bug.SENDS_SNAPSHOT_WITH_COMMIT_INDEX)) {
+        request.and("included", commitIndex).and("included_term", termAt(commitIndex));
+      }
+      if (has(Bug.NEVER_SENDS_SNAPSHOT)) {
+        nextIndex.put(peer, base() + 1);
+        replicate(peer, entriesMax);
+      } else {
+        send(peer, request);
+      }
       return;
     }
     int last = Math.min(previous + entriesMax, lastIndex());
@@ -393,8 +426,9 @@ final class SampleRaft {
     } else if (!has(Bug.KEEPS_NEXT_INDEX)) {
       nextIndex.put(from, Math.max(match + 1, Math.min(next, body.getInt("retry_at"))));
     }
+    boolean isStuck = has(Bug.NEVER_SENDS_SNAPSHOT) && nextIndex.get(from) <= base();
     boolean hasNews = nextIndex.get(from) != next || matchIndex.get(from) != match;
-    if (hasNews && nextIndex.get(from) <= lastIndex() && !has(Trait.LAZY)) {
+    if (hasNews && nextIndex.get(from) <= lastIndex() && !has(Trait.LAZY) && !isStuck) {
       replicate(from);
     }
   }
@@ -413,20 +447,31 @@ final class SampleRaft {
   }
 
   private void commit(int index) {
+    boolean hasApplied = commitIndex < index;
     while (commitIndex < index) {
       JsonObject entry = log.get(commitIndex++ - base());
       JsonData result = entry.has("op") ? apply(entry.getObject("op")) : null;
+      JsonData applied =
+          JsonData.of("type", "applied")
+              .and("index", commitIndex)
+              .and("command", entry.getString("client", ""));
+      boolean isRepeated = has(Bug.APPLIES_ENTRY_TWICE) && entry.getInt("term") < term;
+      Collections.nCopies(isRepeated ? 2 : 1, applied).forEach(this::report);
       if (result != null && role == NodeRole.LEADER) {
         answer(entry.getString("client"), entry.getObject("op"), result);
       }
     }
-    if (has(Trait.SNAPSHOTS) && commitIndex - base() >= 15) {
+    boolean isDue = has(Trait.SNAPSHOTS) && commitIndex - base() >= 15;
+    if (isDue || (isSnapshotRequested && hasApplied)) {
+      isSnapshotRequested = false;
+      state.put("index", commitIndex);
       JsonObject taken =
           JsonData.of("included", commitIndex)
               .and("included_term", termAt(commitIndex))
               .and("state", new JsonObject(state));
       log.subList(0, commitIndex - base()).clear();
       snapshot = taken;
+      report(JsonData.of("type", "snapshot_taken").and("index", commitIndex));
     }
   }
 
@@ -506,7 +551,16 @@ final class SampleRaft {
     return choices.contains(choice);
   }
 
+  private void report(JsonData body) {
+    if (has(Kind.LAB)) {
+      print(id, "c0", body);
+    }
+  }
+
   private void reply(String to, JsonObject request, JsonData body) {
+    if (has(Kind.LAB) && !hasSaved) {
+      body.put("persister", "unchanged");
+    }
     send(
         to,
         body.and("type", request.get("type") + "_res").and("in_reply_to", request.get("msg_id")));

@@ -1,13 +1,17 @@
 package io.raftctl.lab.testraft.sample;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.Json;
 import io.raftctl.lab.testraft.Trial;
-import io.raftctl.lab.testraft.Trial.Stage;
+import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.network.Output;
 import io.raftctl.lab.testraft.network.Programs;
 import io.raftctl.lab.testraft.wire.FieldNames;
+import io.raftctl.lab.testraft.wire.Packet;
 import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -27,6 +31,12 @@ public final class SimulatedPrograms implements Programs {
   private final PriorityQueue<Line> lines =
       new PriorityQueue<>(Comparator.comparingLong(Line::micros).thenComparingLong(Line::number));
   private final Map<String, Long> silentUntil = new TreeMap<>();
+
+  /// The time of each call that has got no reply yet, by its sender and `msg_id`.
+  private final Map<String, Long> openCalls = new HashMap<>();
+
+  private final Set<Feature> features =
+      EnumSet.of(Feature.WRITES, Feature.ANSWERS, Feature.RESTARTS);
   private long stallMicros;
   private long now;
   private long count;
@@ -35,6 +45,11 @@ public final class SimulatedPrograms implements Programs {
     this.choices = choices;
     this.timeoutMicros = 1_000L * timeoutMillis;
     this.random = new SplittableRandom(seed);
+    if (choices.contains(Kind.LAB)) {
+      features.addAll(List.of(Feature.SAVE_REPORTS, Feature.SNAPSHOTS));
+    } else if (choices.contains(Kind.GRPC)) {
+      features.remove(Feature.ANSWERS);
+    }
   }
 
   /// Runs all stages.
@@ -45,7 +60,7 @@ public final class SimulatedPrograms implements Programs {
             new Network(
                 nodes, new SimulatedPrograms(choices, timeoutMillis, seed), new FieldNames("")),
             seed);
-    trial.run(List.of(Stage.values()), true, new Trial.Listener() {});
+    trial.runAll(new Trial.Listener() {});
     return trial;
   }
 
@@ -57,6 +72,26 @@ public final class SimulatedPrograms implements Programs {
   /// Makes each wait that runs out end this much too late, as on an overloaded machine.
   public void stall(long micros) {
     stallMicros = micros;
+  }
+
+  public SimulatedPrograms without(Feature feature) {
+    features.remove(feature);
+    return this;
+  }
+
+  @Override
+  public boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  /// A call's deadline is the longest election timeout.
+  @Override
+  public boolean canReceive(Packet packet) {
+    if (!choices.contains(Kind.GRPC) || packet.inReplyTo() == 0) {
+      return true;
+    }
+    Long called = openCalls.remove(packet.to() + " " + packet.inReplyTo());
+    return called != null && now - called < 2 * timeoutMicros;
   }
 
   @Override
@@ -110,6 +145,10 @@ public final class SimulatedPrograms implements Programs {
       }
       Line line = lines.remove();
       if (!line.isInput) {
+        if (choices.contains(Kind.GRPC)) {
+          openCalls.put(
+              line.node + " " + Json.object(line.text).getObject("body").getLong("msg_id"), now);
+        }
         return new Output(line.node, line.number, line.text);
       }
       running.get(line.node).receive(line.text, now);
@@ -119,5 +158,10 @@ public final class SimulatedPrograms implements Programs {
   @Override
   public long micros() {
     return now;
+  }
+
+  @Override
+  public void close() {
+    running.clear();
   }
 }

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /// Translates between the messages of [SampleRaft] and their form on the wire.
 record Spelling(Set<? extends Enum<?>> traits) {
-  private static final List<String> ENVELOPE = List.of("type", "msg_id", "in_reply_to");
+  private static final List<String> ENVELOPE =
+      List.of("type", "msg_id", "in_reply_to", "persister");
   private static final List<String> INDEXES =
       List.of("prev_log_index", "match_index", "last_log_index", "leader_commit");
   private static final List<String> NUMBERS =

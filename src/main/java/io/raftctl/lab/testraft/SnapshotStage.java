@@ -1,0 +1,159 @@
+package io.raftctl.lab.testraft;
+
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.ENTRIES;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.SNAPSHOT;
+
+import io.raftctl.lab.testraft.wire.MessageMatcher;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.lab.testraft.wire.Step;
+import java.util.List;
+import java.util.Optional;
+
+/// Situations in which logs are compacted (§7, Figure 13).
+final class SnapshotStage extends Schedule {
+  /// The entries that a follower misses before the leader's snapshot.
+  private static final int MISSED_ENTRIES = 2;
+
+  /// The entries after a snapshot.
+  private static final int LATER_ENTRIES = 2;
+
+  /// The writes after which a program that has taken no snapshot counts as having no compaction.
+  private static final int FIRST_WRITES_MAX = 3;
+
+  private static final int RANDOM_ROUNDS = 2;
+
+  SnapshotStage(TestedCluster cluster) {
+    super(cluster);
+  }
+
+  @Override
+  boolean isImplemented() {
+    long since = network.now();
+    for (int i = 0; i < FIRST_WRITES_MAX && takers(since).isEmpty(); i++) {
+      network.nodes().forEach(network::requestSnapshot);
+      cluster.settle();
+      network.await(cluster.reactionMicros(), () -> !takers(since).isEmpty());
+    }
+    network.pass(cluster.reactionMicros()); // The followers take theirs after the next heartbeat.
+    return !takers(since).isEmpty();
+  }
+
+  @Override
+  List<Situation> situations(boolean knowsVotes, boolean knowsLogs) {
+    return List.of(
+        new Situation("a follower behind the snapshot", 3, knowsLogs, this::laggingFollower),
+        new Situation("a late InstallSnapshot", 3, knowsLogs, this::lateSnapshot),
+        new Situation("a restart from a snapshot", 1, true, this::restartFromSnapshot),
+        new Situation("random snapshots and faults", 3, true, this::randomSnapshots));
+  }
+
+  /// A follower misses entries that the leader then compacts. It gets the snapshot, is restarted,
+  /// and becomes the leader.
+  ///
+  /// Exposes a missing InstallSnapshot, a snapshot with the wrong index, and one that the follower
+  /// does not save.
+  private void laggingFollower() {
+    catchUpBySnapshot();
+    clients.confirm(1);
+    observe(List.of());
+    restart(List.of(follower()));
+    cluster.settle();
+    elections.elect(follower(), network.nodes());
+    cluster.settle();
+  }
+
+  /// Returns the snapshot that the follower has got.
+  private Packet catchUpBySnapshot() {
+    network.allowOnly(ALL.but(MessageMatcher.at(follower())));
+    clients.propose(MISSED_ENTRIES);
+    compactLeader();
+    long healed = network.now();
+    network.allowOnly(ALL.but(CAMPAIGN));
+    Packet snapshot =
+        expect(SNAPSHOT.to(follower()), healed, List.of(follower()), "the leader sent no snapshot");
+    observe(List.of(follower()));
+    return snapshot;
+  }
+
+  /// The follower gets the last heartbeat again meanwhile, so that the term stays the same.
+  private void compactLeader() {
+    observe(List.of(follower()));
+    long since = network.now();
+    network.requestSnapshot(leader());
+    clients.propose(1);
+    require(
+        await(List.of(follower()), stepTimeoutMicros, () -> takers(since).contains(leader())),
+        leader() + " took no snapshot");
+  }
+
+  /// The follower's confirmations are delayed, so the leader sends it a snapshot of entries that it
+  /// already has. That snapshot arrives after the follower has applied and confirmed later entries.
+  ///
+  /// Exposes a snapshot that moves the state machine back, or deletes the entries after it.
+  private void lateSnapshot() {
+    network.allowOnly(ALL.but(ALL.from(follower())).but(SNAPSHOT));
+    compactLeader();
+    MessageMatcher snapshots = SNAPSHOT.to(follower());
+    await(List.of(follower()), cluster.reactionMicros(), () -> !sent(snapshots).isEmpty());
+    Optional<Packet> held = sent(snapshots).stream().findFirst();
+    release(MessageMatcher.REPLY.from(follower()));
+    awaitRoundTrip();
+    // A leader that does not wait for confirmations sends a snapshot only after a refusal.
+    Packet snapshot = held.orElseGet(this::catchUpBySnapshot);
+    network.allowOnly(ALL.but(CAMPAIGN));
+    clients.confirm(LATER_ENTRIES);
+    observe(List.of());
+    network.allowOnly(MessageMatcher.at(follower()).or(ALL.but(ENTRIES)).but(CAMPAIGN));
+    clients.confirm(1);
+    long confirmed = cluster.lastIndex();
+    awaitHandling();
+    network.allowOnly(NONE);
+    network.deliver(snapshot);
+    awaitRoundTrip();
+    probeLog(confirmed);
+  }
+
+  /// All nodes take a snapshot, save later entries, and are restarted. Then clients read.
+  ///
+  /// Exposes a save that drops the snapshot, and a start that applies the compacted entries again.
+  private void restartFromSnapshot() {
+    network.nodes().forEach(network::requestSnapshot);
+    clients.write(leader(), 1);
+    observe(List.of());
+    clients.write(leader(), LATER_ENTRIES);
+    restart(network.nodes());
+    cluster.settle();
+    clients.ask(network.nodes(), "read");
+  }
+
+  /// Clients work while the nodes take snapshots at different indexes, and one node is cut off and
+  /// then restarted.
+  ///
+  /// Exposes wrong offsets into a compacted log, by chance.
+  private void randomSnapshots() {
+    for (int round = 0; round < RANDOM_ROUNDS; round++) {
+      String victim = round == 0 ? leader() : shuffled().getFirst();
+      network.allowOnly(ALL.but(MessageMatcher.at(victim)));
+      for (List<String> half : List.of(shuffled().subList(0, majority), network.nodes())) {
+        half.forEach(network::requestSnapshot);
+        clients.work(1);
+      }
+      restart(List.of(victim));
+      cluster.settle();
+    }
+  }
+
+  /// The nodes that have taken a snapshot since a time.
+  private List<String> takers(long sinceMicros) {
+    return network.steps().reversed().stream()
+        .takeWhile(step -> step.micros() > sinceMicros)
+        .filter(
+            step ->
+                step instanceof Step.Snapshot snapshot && snapshot.use() == Step.Snapshot.Use.TAKES)
+        .map(step -> ((Step.Snapshot) step).node())
+        .toList();
+  }
+}

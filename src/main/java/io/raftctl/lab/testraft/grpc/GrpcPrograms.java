@@ -1,0 +1,304 @@
+package io.raftctl.lab.testraft.grpc;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.grack.nanojson.JsonObject;
+import com.grack.nanojson.JsonWriter;
+import io.grpc.Metadata;
+import io.raftctl.api.ClusterException;
+import io.raftctl.api.Json;
+import io.raftctl.api.JsonData;
+import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.network.Feature;
+import io.raftctl.lab.testraft.network.Network;
+import io.raftctl.lab.testraft.network.Output;
+import io.raftctl.lab.testraft.network.Processes;
+import io.raftctl.lab.testraft.network.Programs;
+import io.raftctl.lab.testraft.wire.Packet;
+import io.raftctl.system.UserProgram;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes of a Raft that uses gRPC. Each call between them, and each reply, becomes a line for
+/// the network, and goes on only if the network delivers that line.
+///
+/// gRPC's threads report calls and replies. All public methods belong to the network's thread.
+public final class GrpcPrograms implements Programs {
+  private static final long POLL_MICROS = 20_000;
+
+  /// The longest election timeout. Nodes that have made no call by then use other addresses.
+  private static final long FIRST_CALL_MICROS_MAX = 15_000_000;
+
+  private static final Pattern PORT_IN_USE = Pattern.compile("(?i)already in use|failed to bind");
+
+  /// @param schemas `.proto` files and descriptor sets
+  /// @param call the method and the template of a client's write; empty if there is none
+  public record Setup(
+      NodeTemplate command, List<String> schemas, String call, int nodes, boolean isDurable) {}
+
+  private final Schema schema;
+  private final @Nullable WriteCall write;
+  private final int firstNumber;
+  private final List<String> names;
+  private final Ports ports;
+  private final boolean hasClientPort;
+  private final LinkServers links = new LinkServers(this::onCall);
+  private final Processes processes;
+  private final Map<String, UserProgram> commands = new HashMap<>();
+  private final Map<String, GrpcNode> running = new ConcurrentHashMap<>();
+
+  /// By their `msg_id`.
+  private final Map<Long, PeerCall> calls = new ConcurrentHashMap<>();
+
+  private final Map<Long, RawCalls.Reply> replies = new ConcurrentHashMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+  private long lastReadyMicros;
+
+  /// A mistake in the setup that a thread of gRPC has found.
+  private volatile @Nullable ClusterException problem;
+
+  /// @param folder gets a folder and a log for each node
+  /// @throws ClusterException if the setup is wrong
+  public GrpcPrograms(Setup setup, Path folder) throws IOException, InterruptedException {
+    Placeholders used = setup.command.check();
+    schema = Schema.read(setup.schemas, setup.command.directory(), folder);
+    write = setup.call.isEmpty() ? null : WriteCall.parse(setup.call, schema);
+    firstNumber = used.hasUsed("index") && !used.hasUsed("id") ? 0 : 1;
+    hasClientPort = used.hasUsed("client-port");
+    names = Network.names(firstNumber, setup.nodes);
+    ports = Ports.firstFree(Ports.anyBase(), setup.nodes, _ -> false);
+    for (String node : names) {
+      commands.put(node, setup.command.prepare(openLinks(node), folder.resolve(node)));
+    }
+    Set<Feature> features = EnumSet.noneOf(Feature.class);
+    if (write != null) {
+      features.add(Feature.WRITES);
+    }
+    if (setup.isDurable) {
+      features.add(Feature.RESTARTS);
+    }
+    processes =
+        new Processes(
+            node -> requireNonNull(commands.get(node)), features, Processes.Stdout.LOG, folder);
+  }
+
+  /// Returns the addresses as this node must see them.
+  private Placeholders openLinks(String node) throws IOException {
+    List<Placeholders.Member> members = new ArrayList<>();
+    for (String other : names) {
+      int index = members.size();
+      int port = other.equals(node) ? ports.client(index) : links.open(node, other);
+      members.add(new Placeholders.Member(index, port, ports.http(index)));
+    }
+    return new Placeholders(members.get(names.indexOf(node)), members);
+  }
+
+  @Override
+  public boolean has(Feature feature) {
+    return processes.has(feature);
+  }
+
+  @Override
+  public int firstNumber() {
+    return firstNumber;
+  }
+
+  @Override
+  public void start(String node) {
+    processes.start(node);
+    int index = names.indexOf(node);
+    int port = ports.client(index);
+    running.put(node, new GrpcNode(port, hasClientPort ? ports.http(index) : port));
+  }
+
+  @Override
+  public void kill(String node) {
+    requireNonNull(running.remove(node)).close();
+    processes.kill(node);
+  }
+
+  @Override
+  public Finding notReady(String node, long seconds) {
+    String act =
+        "did not serve gRPC without TLS at %s:%d within %d s"
+            .formatted(Ports.HOST, ports.client(names.indexOf(node)), seconds);
+    return Finding.ofProtocol(node, act, NodeTemplate.FIXED_ADDRESSES);
+  }
+
+  @Override
+  public boolean canReceive(Packet packet) {
+    PeerCall answered = calls.get(packet.inReplyTo());
+    return answered == null || answered.isOpen();
+  }
+
+  @Override
+  public void write(String node, String line) {
+    JsonObject message = requireNonNull(Json.object(line));
+    JsonObject body = message.getObject("body");
+    GrpcNode target = running.get(node);
+    if (target == null || body.getString("type").equals("init")) {
+      return;
+    }
+    long id = body.getLong("msg_id");
+    if (!names.contains(message.getString("src"))) {
+      sendWrite(message.getString("src"), node, target, body);
+    } else if (body.has("in_reply_to")) {
+      requireNonNull(calls.get(body.getLong("in_reply_to")))
+          .finish(requireNonNull(replies.get(id)));
+    } else {
+      PeerCall call = requireNonNull(calls.get(id));
+      call.deliver(target.peerChannel(), reply -> guarded(target, () -> onReply(id, call, reply)));
+    }
+  }
+
+  private void sendWrite(String client, String node, GrpcNode target, JsonObject body) {
+    MethodDescriptor method = requireNonNull(write).method();
+    byte[] request = write.request(body.getLong("key"), body.getLong("value"));
+    Consumer<RawCalls.Reply> report =
+        reply ->
+            print(node, client, JsonData.of("type", "answer").and("text", text(method, reply)));
+    RawCalls.call(
+        target.clientChannel(),
+        Schema.wireName(method),
+        new Metadata(),
+        request,
+        reply -> guarded(target, () -> report.accept(reply)));
+  }
+
+  private static String text(MethodDescriptor method, RawCalls.Reply reply) {
+    return reply.status().isOk()
+        ? JsonWriter.string(MessageJson.of(method.getOutputType(), reply.message()))
+        : reply.status().getCode() + " " + Objects.toString(reply.status().getDescription(), "");
+  }
+
+  /// Handles a message of a process on a thread of gRPC, unless that process has been killed.
+  private void guarded(GrpcNode sender, Runnable handler) {
+    try {
+      if (sender.isReady()) {
+        handler.run();
+      }
+    } catch (ClusterException e) {
+      problem = e;
+    }
+  }
+
+  private void onCall(PeerCall call) {
+    GrpcNode sender = running.get(call.from());
+    if (sender == null || !sender.isReady()) {
+      call.fail();
+      return;
+    }
+    call.startTimeout();
+    guarded(sender, () -> reportCall(call));
+  }
+
+  private void reportCall(PeerCall call) {
+    MethodDescriptor method = methodOf(call);
+    long id = lastId.incrementAndGet();
+    calls.put(id, call);
+    JsonObject fields = MessageJson.of(method.getInputType(), call.request());
+    print(
+        call.from(),
+        call.to(),
+        JsonData.of("type", method.getName()).and("msg_id", id).and("fields", fields));
+  }
+
+  private MethodDescriptor methodOf(PeerCall call) {
+    MethodDescriptor method = schema.method(call.wireName());
+    String act = call.from() + " called " + Packet.excerpt(call.wireName());
+    if (method == null) {
+      throw ClusterException.unavailable(
+          act + ", which is not in the schema", "add its file with another --grpc");
+    }
+    if (method.isClientStreaming() || method.isServerStreaming()) {
+      throw ClusterException.unavailable(
+          act + ", which is a stream", "use unary calls between the nodes");
+    }
+    return method;
+  }
+
+  /// An error or an empty message says nothing that the judge could read, so it is not held back.
+  private void onReply(long callId, PeerCall call, RawCalls.Reply reply) {
+    MethodDescriptor method = methodOf(call);
+    if (!reply.status().isOk() || method.getOutputType().getFields().isEmpty()) {
+      call.finish(reply);
+      return;
+    }
+    long id = lastId.incrementAndGet();
+    replies.put(id, reply);
+    JsonData body =
+        JsonData.of("type", method.getName() + "Reply")
+            .and("msg_id", id)
+            .and("in_reply_to", callId);
+    print(
+        call.to(),
+        call.from(),
+        body.and("fields", MessageJson.of(method.getOutputType(), reply.message())));
+  }
+
+  private void print(String from, String to, JsonObject body) {
+    processes.print(
+        from, JsonWriter.string(JsonData.of("src", from).and("dest", to).and("body", body)));
+  }
+
+  @Override
+  public @Nullable Output read(long untilMicros) {
+    checkSetup();
+    try {
+      return processes.read(Math.min(untilMicros, micros() + POLL_MICROS));
+    } catch (Finding ended) {
+      String message = String.valueOf(ended.getMessage());
+      throw PORT_IN_USE.matcher(message).find()
+          ? Finding.ofProtocol(ended.node(), "found its port in use", NodeTemplate.FIXED_ADDRESSES)
+          : ended;
+    }
+  }
+
+  /// Also answers `init` for each node that has begun to listen.
+  private void checkSetup() {
+    running.forEach(
+        (name, node) -> {
+          if (node.becomesReady()) {
+            lastReadyMicros = micros();
+            print(name, "c0", JsonData.of("type", "init_ok"));
+          }
+        });
+    ClusterException found = problem;
+    if (found != null) {
+      throw found;
+    }
+    if (calls.isEmpty()
+        && micros() - lastReadyMicros > FIRST_CALL_MICROS_MAX
+        && running.values().stream().allMatch(GrpcNode::isReady)) {
+      throw ClusterException.unavailable(
+          "no node has called a peer at the given addresses within 15 s",
+          "check the election timer; " + NodeTemplate.FIXED_ADDRESSES);
+    }
+  }
+
+  @Override
+  public long micros() {
+    return processes.micros();
+  }
+
+  @Override
+  public void close() {
+    processes.close();
+    running.values().forEach(GrpcNode::close);
+    links.close();
+  }
+}

@@ -1,0 +1,17 @@
+package io.raftctl.lab.testraft.network;
+
+/// An ability of a tested program beyond elections. Stages and situations ask for these, and do not
+/// know the kind of the program.
+public enum Feature {
+  /// Clients can send it writes.
+  WRITES,
+  /// It also takes reads and `cas`, and its answers must be linearizable. Without this feature, a
+  /// write counts as done when the leader's messages show its commit.
+  ANSWERS,
+  /// It keeps its state over a restart.
+  RESTARTS,
+  /// Its replies say whether it has saved anything since the request.
+  SAVE_REPORTS,
+  /// It takes a snapshot on request, and reports each one that it takes, installs or loads.
+  SNAPSHOTS
+}
