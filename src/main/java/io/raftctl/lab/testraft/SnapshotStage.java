@@ -1,16 +1,22 @@
 package io.raftctl.lab.testraft;
 
 import static io.raftctl.lab.testraft.wire.MessageMatcher.ALL;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.APPEND;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.DELIVERED;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.ENTRIES;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
+import static io.raftctl.lab.testraft.wire.MessageMatcher.OTHER;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.SNAPSHOT;
 
+import io.raftctl.lab.testraft.judge.Finding;
+import io.raftctl.lab.testraft.judge.Requirement;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Situations in which logs are compacted (§7, Figure 13).
 final class SnapshotStage extends Schedule {
@@ -22,6 +28,9 @@ final class SnapshotStage extends Schedule {
 
   /// The writes after which a program that has taken no snapshot counts as having no compaction.
   private static final int FIRST_WRITES_MAX = 3;
+
+  /// A leader that repeats an answered snapshot this often will not go on.
+  private static final int SNAPSHOT_REPEATS_MAX = 5;
 
   private static final int RANDOM_ROUNDS = 2;
 
@@ -53,16 +62,36 @@ final class SnapshotStage extends Schedule {
   /// A follower misses entries that the leader then compacts. It gets the snapshot, is restarted,
   /// and becomes the leader.
   ///
-  /// Exposes a missing InstallSnapshot, a snapshot with the wrong index, and one that the follower
-  /// does not save.
+  /// Exposes a missing InstallSnapshot, a snapshot with the wrong index, one that the follower does
+  /// not save, and a leader that keeps its `nextIndex` afterwards.
   private void laggingFollower() {
     catchUpBySnapshot();
+    requireEntriesAfterSnapshot();
     clients.confirm(1);
     observe(List.of());
     restart(List.of(follower()));
     cluster.settle();
     elections.elect(follower(), network.nodes());
     cluster.settle();
+  }
+
+  /// The next election would hide this bug, so [TestedCluster#settle] does not find it.
+  private void requireEntriesAfterSnapshot() {
+    long since = network.now();
+    MessageMatcher toFollower = ALL.from(leader()).to(follower()).inTerm(term());
+    BooleanSupplier goesOn = () -> !network.sent(since, toFollower.and(APPEND)).isEmpty();
+    if (await(List.of(follower()), stepTimeoutMicros, goesOn) || cluster.ledTerm() != term()) {
+      return;
+    }
+    List<Packet> repeats = network.sent(since, toFollower.and(SNAPSHOT).and(DELIVERED));
+    List<Packet> replies =
+        network.sent(since, ALL.from(follower()).to(leader()).and(OTHER).and(DELIVERED));
+    if (Math.min(repeats.size(), replies.size()) >= SNAPSHOT_REPEATS_MAX) {
+      String message =
+          "%s sent %s its snapshot %d more times, and no AppendEntries, although %2$s had answered"
+              .formatted(leader(), follower(), repeats.size());
+      throw new Finding(Requirement.LOG_REPAIR, leader(), message).with(repeats);
+    }
   }
 
   /// Returns the snapshot that the follower has got.

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -84,6 +85,7 @@ public final class GrpcPrograms implements Programs {
     for (String node : names) {
       commands.put(node, setup.command.prepare(openLinks(node), folder.resolve(node)));
     }
+    warmUp();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     if (write != null) {
       features.add(Feature.WRITES);
@@ -105,6 +107,17 @@ public final class GrpcPrograms implements Programs {
       members.add(new Placeholders.Member(index, port, ports.http(index)));
     }
     return new Placeholders(members.get(names.indexOf(node)), members);
+  }
+
+  /// Java's first call takes up to a second, which the nodes would see as a slow network.
+  private void warmUp() throws IOException {
+    int port = links.open(names.getFirst(), names.getLast());
+    try (GrpcNode link = new GrpcNode(port, port)) {
+      CompletableFuture<RawCalls.Reply> refusal = new CompletableFuture<>();
+      RawCalls.call(
+          link.peerChannel(), "raftctl/WarmUp", new Metadata(), new byte[0], refusal::complete);
+      var _ = refusal.join();
+    }
   }
 
   @Override

@@ -104,7 +104,10 @@ public final class Leaders {
     if (voters.size() < majority) {
       // A vote that was delivered shortly before the request may have been handled after it.
       long since = campaign(append).orElse(append).micros() - REORDERING_MICROS;
-      List<Delivered> got = votes(YES.answering(VOTE).to(append.from()), since);
+      MessageMatcher grants = YES.answering(VOTE).to(append.from());
+      List<Long> terms = votes(grants, since).stream().map(vote -> vote.packet().term()).toList();
+      // The count of an old election may go on from the votes that arrived in time.
+      List<Delivered> got = votes(grants.and(packet -> terms.contains(packet.term())), 0);
       boolean hasOld =
           got.stream().map(delivery -> delivery.packet().from()).distinct().count() + 1 >= majority;
       Requirement rule = hasOld ? Requirement.REPLY_TERM : Requirement.MAJORITY_VOTE;

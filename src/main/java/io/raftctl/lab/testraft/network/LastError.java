@@ -17,7 +17,8 @@ final class LastError {
   /// A frame of a Go stack that is neither in Go's runtime nor in the lab's adapter.
   private static final Pattern GO_FRAME =
       Pattern.compile(
-          "\\s+(?!.*/(src/(runtime|sync|reflect|log|internal)|build)/)(\\S.*\\.go:[0-9]+)( .*)?");
+          "\\s+(?!.*/(src/(runtime|sync|reflect|log|internal)|build|pkg/mod)/)(\\S.*\\.go:[0-9]+)("
+              + " .*)?");
 
   private LastError() {}
 

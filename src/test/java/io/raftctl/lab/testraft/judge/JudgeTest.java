@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Single exchanges of three nodes, most of which only look wrong.
 class JudgeTest {
   private final Dialect dialect = new Dialect(new FieldNames(""));
-  private final Judge judge = new Judge(3, dialect, new Numbering(0, 0, true));
+  private Judge judge = new Judge(3, dialect, new Numbering(0, 0, true));
   private final List<Requirement> broken = new ArrayList<>();
   private long micros;
 
@@ -207,5 +207,20 @@ class JudgeTest {
                     .isEqualTo(Course.NAMES.get(List.of(Rule.values()).indexOf(same))));
     assertThat(Files.readString(Path.of("docs/reference/test-raft.md")))
         .contains("`" + rule.word() + "`");
+  }
+
+  @Test
+  void lateVoteThatCompletesAnOldElectionIsNamed() {
+    judge = new Judge(5, dialect, new Numbering(0, 0, true));
+    deliver(askForVote("n1", "n2", 2));
+    deliver(askForVote("n1", "n3", 2));
+    deliver(vote("n2", "n1", 2));
+    micros += 1_000_000;
+    askForVote("n1", "n2", 3);
+    deliver(vote("n3", "n1", 2));
+
+    send("n1", "n2", JsonData.of("type", "heartbeat").and("term", 3));
+
+    assertThat(broken).containsExactly(Requirement.REPLY_TERM);
   }
 }

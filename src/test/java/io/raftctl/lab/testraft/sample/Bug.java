@@ -61,6 +61,7 @@ public enum Bug {
   SENDS_SNAPSHOT_WITH_COMMIT_INDEX("stored-snapshot", Kind.LAB),
   INSTALLS_OLD_SNAPSHOT("stale-snapshot", Kind.LAB),
   SNAPSHOT_CLEARS_LOG("stale-snapshot", Kind.LAB),
+  REPEATS_SNAPSHOT("log-repair", Kind.LAB),
   NEVER_SENDS_SNAPSHOT("log-repair", Kind.LAB);
 
   public final String rule;

@@ -413,7 +413,9 @@ final class SampleRaft {
         && (has(Trait.NO_IN_REPLY_TO) || answered.add(body.getInt("in_reply_to")))) {
       electionMicros = now + timeoutMicros;
     }
-    if (body.getString("type").equals("heartbeat_res")) {
+    String type = body.getString("type");
+    if (type.equals("heartbeat_res")
+        || (type.equals("install_snapshot_res") && has(Bug.REPEATS_SNAPSHOT))) {
       return;
     }
     int next = nextIndex.get(from);
