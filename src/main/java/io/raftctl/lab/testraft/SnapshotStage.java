@@ -29,8 +29,8 @@ final class SnapshotStage extends Schedule {
   /// The writes after which a program that has taken no snapshot counts as having no compaction.
   private static final int FIRST_WRITES_MAX = 3;
 
-  /// A leader that repeats an answered snapshot this often will not go on.
-  private static final int SNAPSHOT_REPEATS_MAX = 5;
+  /// A leader that repeats an answered request this often will not go on.
+  private static final int REPEATS_MAX = 5;
 
   private static final int RANDOM_ROUNDS = 2;
 
@@ -86,7 +86,7 @@ final class SnapshotStage extends Schedule {
     List<Packet> repeats = network.sent(since, toFollower.and(SNAPSHOT).and(DELIVERED));
     List<Packet> replies =
         network.sent(since, ALL.from(follower()).to(leader()).and(OTHER).and(DELIVERED));
-    if (Math.min(repeats.size(), replies.size()) >= SNAPSHOT_REPEATS_MAX) {
+    if (Math.min(repeats.size(), replies.size()) >= REPEATS_MAX) {
       String message =
           "%s sent %s its snapshot %d more times, and no AppendEntries, although %2$s had answered"
               .formatted(leader(), follower(), repeats.size());
@@ -101,10 +101,33 @@ final class SnapshotStage extends Schedule {
     compactLeader();
     long healed = network.now();
     network.allowOnly(ALL.but(CAMPAIGN));
-    Packet snapshot =
-        expect(SNAPSHOT.to(follower()), healed, List.of(follower()), "the leader sent no snapshot");
+    MessageMatcher snapshots = SNAPSHOT.to(follower());
+    if (!await(
+        List.of(follower()), stepTimeoutMicros, () -> !network.sent(healed, snapshots).isEmpty())) {
+      requireRepair(healed);
+      throw new Missed("the leader sent no snapshot");
+    }
     observe(List.of(follower()));
-    return snapshot;
+    return network.sent(healed, snapshots).getFirst();
+  }
+
+  /// Some leaders send their snapshot only with the next write, so an idle cluster stays behind.
+  private void requireRepair(long sinceMicros) {
+    MessageMatcher current = APPEND.inTerm(term()).and(packet -> packet.micros() > sinceMicros);
+    List<Packet> replies =
+        network.sent(sinceMicros, ALL.from(follower()).answering(current).and(DELIVERED));
+    // raftctl's own repetitions of a request do not count.
+    List<Packet> requests = replies.stream().map(Packet::request).distinct().toList();
+    boolean isStuck =
+        requests.stream().map(request -> request.rpc().previous()).distinct().count() == 1;
+    if (isStuck
+        && requests.size() >= REPEATS_MAX
+        && replies.stream().allMatch(MessageMatcher.REPLY.but(MessageMatcher.YES).inTerm(term()))) {
+      String message =
+          "%s refused the same AppendEntries %d times, but %s neither went back nor sent its snapshot"
+              .formatted(follower(), requests.size(), leader());
+      throw new Finding(Requirement.LOG_REPAIR, leader(), message).with(replies.getLast());
+    }
   }
 
   /// The follower gets the last heartbeat again meanwhile, so that the term stays the same.

@@ -35,6 +35,7 @@ class LabEndToEndTest {
 
       import (
         "fmt" // Students print (a lot).
+        "os"
         "strings"
         "sync"
 
@@ -93,7 +94,11 @@ class LabEndToEndTest {
         }()
       }
 
-      func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, ch chan ApplyMsg) *Raft {
+      func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, ch chan ApplyMsg,
+        ownParameter string) *Raft {
+        if _, err := os.OpenFile("own.log", os.O_CREATE|os.O_EXCL, 0600); err != nil {
+          panic(err)
+        }
         rf := &Raft{persister: persister, applyCh: ch, snapshot: persister.ReadSnapshot()}
         if state := persister.ReadRaftState(); len(state) > 0 {
           rf.log = strings.Split(string(state), format.Separator)
@@ -184,8 +189,9 @@ class LabEndToEndTest {
   void eachKindOfImportBuildsAndSurvivesRestarts(String prefix, String save) throws Exception {
     writeLab(prefix, save, "");
     if (prefix.startsWith("6")) {
-      write("go.mod", "module 6.5840\n\ngo 1.15\n");
+      write("go.mod", "module 6.5840\n\ngo 1.15\n\nrequire example.com/for-later-labs v1.0.0\n");
     }
+    write("raft-backup/raft.go", RAFT);
     List<Path> before = labFiles();
 
     run("-n 1 --stage restarts").assertExit(0);
@@ -263,9 +269,9 @@ class LabEndToEndTest {
       textBlock =
           """
           rf.log = append(rf.log, "") | 1 | applied index 2 first
-          _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:44;
+          _ = rf.log[len(rf.log)]     | 1 | index out of range .* at /.*my lab/src/raft/raft.go:45;
           rf.lock.Lock()              | 1 | deadlock: Start has not returned
-          missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:44:.*missing
+          missing()                   | 3 | not compile: /.*my lab/src/raft/raft.go:45:.*missing
           """)
   void bugIsNamedWithItsPlace(String bug, int exit, String expected) throws Exception {
     writeLab("../", "Save", bug);
@@ -284,7 +290,7 @@ class LabEndToEndTest {
     ProcessRun run = run("-n 1 --race");
 
     run.assertExit(1);
-    assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:44");
+    assertThat(run.err()).contains("DATA RACE", "my lab/src/raft/raft.go:45");
   }
 
   @Test

@@ -31,6 +31,7 @@ final class LabImports {
   private final Map<Path, String> names = new HashMap<>();
 
   private final Queue<Path> unread = new ArrayDeque<>();
+  private boolean hasLibrary;
 
   LabImports(Path raft, @Nullable Path goMod, GoCompiler go) {
     this.go = go;
@@ -43,6 +44,11 @@ final class LabImports {
   /// The next package that the module needs, beginning with Raft; null after the last one.
   @Nullable Path nextPackage() {
     return unread.poll();
+  }
+
+  /// Whether the code so far imports a library other than Go's own.
+  boolean hasLibrary() {
+    return hasLibrary;
   }
 
   /// The folder of a package within the module.
@@ -72,8 +78,12 @@ final class LabImports {
     if (REPLACED.contains(last)) {
       return "lab/" + last;
     }
-    Path folder = go.isStandard(importPath) ? null : locate(importPath, importer);
+    if (go.isStandard(importPath)) {
+      return importPath;
+    }
+    Path folder = locate(importPath, importer);
     if (folder == null) {
+      hasLibrary = true;
       return importPath;
     }
     if (!names.containsKey(folder)) {

@@ -58,8 +58,7 @@ public final class LabModule {
     this.go = go;
   }
 
-  /// Builds the program, and returns its nodes. They run in the folder of the program, so that
-  /// files which they write stay in the run's folder.
+  /// Builds the program, and returns its nodes.
   ///
   /// @param lab the student's folder
   /// @param run the folder that gets the module and the program
@@ -77,7 +76,6 @@ public final class LabModule {
   }
 
   private void write() throws IOException {
-    writeGoMod();
     for (String file : ADAPTER) {
       Path target = module.resolve(file + ".go");
       Files.createDirectories(target.getParent());
@@ -87,10 +85,13 @@ public final class LabModule {
     for (Path folder = imports.nextPackage(); folder != null; folder = imports.nextPackage()) {
       copy(folder, imports);
     }
+    writeGoMod(imports.hasLibrary());
   }
 
   /// Keeps the student's language version, and the libraries that Go has in its cache.
-  private void writeGoMod() throws IOException {
+  ///
+  /// @param hasLibrary false if only other labs need the libraries
+  private void writeGoMod(boolean hasLibrary) throws IOException {
     Path own = goMod();
     String text = own == null ? "" : Files.readString(own, ISO_8859_1);
     Matcher named = GO_VERSION.matcher(text);
@@ -100,7 +101,7 @@ public final class LabModule {
             : Math.min(go.minorVersion(), GOPATH_GO_VERSION);
     version = Math.max(version, ADAPTER_GO_VERSION);
     go.require(version);
-    String libraries = text.replaceAll("(?m)^(module|go|toolchain)\\s.*", "");
+    String libraries = hasLibrary ? text.replaceAll("(?m)^(module|go|toolchain)\\s.*", "") : "";
     Files.writeString(
         module.resolve("go.mod"), "module lab\n\ngo 1." + version + "\n" + libraries, ISO_8859_1);
     if (own != null && Files.exists(own.resolveSibling("go.sum"))) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -64,6 +65,12 @@ final class LabPackage {
       throw ClusterException.usage(
           "no Go file in %s has the lab's function Make".formatted(folder),
           "give --lab the folder that has src/raft or src/raft1");
+    }
+    // A copy beside the lab's own folder is usually a backup.
+    List<Path> usual =
+        found.stream().filter(path -> path.endsWith("raft") || path.endsWith("raft1")).toList();
+    if (usual.size() == 1 && !found.contains(top)) {
+      return usual.getFirst();
     }
     if (found.size() > 1 && !found.contains(top)) {
       throw ClusterException.usage(

@@ -13,6 +13,11 @@ import java.util.stream.Stream;
 /// The fields of Figure 2 in one JSON object. They may stand in nested objects; outer ones win.
 final class Fields {
   static final Pattern OF_CLIENT = Pattern.compile("(read|write|cas)(_ok)?|error");
+
+  /// The usual names for the id of a node.
+  static final Pattern NODE_ID =
+      Pattern.compile("(leader|candidate|node|server|sender|peer|follower)(id|idx)?|id|me|from");
+
   private static final int DEPTH_MAX = 3;
   private static final List<String> TYPES = List.of("type", "kind", "rpc", "method", "msgtype");
   private static final List<String> ENVELOPE = List.of("msgid", "inreplyto");
@@ -49,6 +54,23 @@ final class Fields {
     if (has(Field.PREVIOUS_TERM) && has(Field.LAST_TERM) && isAnswer()) {
       values.values().removeIf(ZEROS::contains);
     }
+    if (namesPreviousEntryLast()) {
+      values.put(Field.PREVIOUS_INDEX, values.remove(Field.LAST_INDEX));
+      values.put(Field.PREVIOUS_TERM, values.remove(Field.LAST_TERM));
+    }
+  }
+
+  /// Some programs use RequestVote's names in AppendEntries too. That is certain only if no other
+  /// number could be the index.
+  private boolean namesPreviousEntryLast() {
+    return has(Field.LAST_INDEX)
+        && has(Field.LAST_TERM)
+        && has(Field.COMMIT)
+        && !has(Field.PREVIOUS_INDEX)
+        && !has(Field.PREVIOUS_TERM)
+        && !isAnswer()
+        && FieldNames.plain(type).contains("append")
+        && unknown.values().stream().noneMatch(Number.class::isInstance);
   }
 
   private void collect(JsonObject json, String parent, int depth) {
@@ -80,7 +102,10 @@ final class Fields {
             .filter(field -> field.fits(value))
             .toList();
     meant.forEach(field -> choose(field, source, value));
-    if (meant.isEmpty() && !TYPES.contains(name) && !ENVELOPE.contains(name)) {
+    if (meant.isEmpty()
+        && !TYPES.contains(name)
+        && !ENVELOPE.contains(name)
+        && !NODE_ID.matcher(name).matches()) {
       unknown.put(source.name, value);
     }
   }

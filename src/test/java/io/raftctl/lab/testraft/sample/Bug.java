@@ -62,6 +62,7 @@ public enum Bug {
   INSTALLS_OLD_SNAPSHOT("stale-snapshot", Kind.LAB),
   SNAPSHOT_CLEARS_LOG("stale-snapshot", Kind.LAB),
   REPEATS_SNAPSHOT("log-repair", Kind.LAB),
+  SENDS_NO_SNAPSHOT_WITH_EMPTY_LOG("log-repair", Kind.LAB),
   NEVER_SENDS_SNAPSHOT("log-repair", Kind.LAB);
 
   public final String rule;

@@ -382,7 +382,7 @@ final class SampleRaft {
       if (has(Bug.SENDS_SNAPSHOT_WITH_COMMIT_INDEX)) {
         request.and("included", commitIndex).and("included_term", termAt(commitIndex));
       }
-      if (has(Bug.NEVER_SENDS_SNAPSHOT)) {
+      if (withholdsSnapshot()) {
         nextIndex.put(peer, base() + 1);
         replicate(peer, entriesMax);
       } else {
@@ -401,6 +401,11 @@ final class SampleRaft {
     if (has(Trait.PIPELINING)) {
       nextIndex.put(peer, last + 1);
     }
+  }
+
+  private boolean withholdsSnapshot() {
+    return has(Bug.NEVER_SENDS_SNAPSHOT)
+        || (has(Bug.SENDS_NO_SNAPSHOT_WITH_EMPTY_LOG) && log.isEmpty());
   }
 
   private void onConfirmation(String from, JsonObject body) {
@@ -428,7 +433,7 @@ final class SampleRaft {
     } else if (!has(Bug.KEEPS_NEXT_INDEX)) {
       nextIndex.put(from, Math.max(match + 1, Math.min(next, body.getInt("retry_at"))));
     }
-    boolean isStuck = has(Bug.NEVER_SENDS_SNAPSHOT) && nextIndex.get(from) <= base();
+    boolean isStuck = withholdsSnapshot() && nextIndex.get(from) <= base();
     boolean hasNews = nextIndex.get(from) != next || matchIndex.get(from) != match;
     if (hasNews && nextIndex.get(from) <= lastIndex() && !has(Trait.LAZY) && !isStuck) {
       replicate(from);

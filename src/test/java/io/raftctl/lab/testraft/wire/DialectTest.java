@@ -90,4 +90,18 @@ class DialectTest {
 
     assertThat(names.unused()).containsExactly("leaderCommit = comitted");
   }
+
+  @Test
+  void lastEntryOfAppendEntriesIsThePreviousOneUnlessAnotherNumberCouldBe() {
+    String append = APPEND.replace("prev_log_term", "last_log_term");
+
+    assertThat(
+            read(new Dialect(new FieldNames("")), append.replace("prev_slot", "last_log_index"))
+                .previous())
+        .isEqualTo(new Position(1, 4));
+    assertThat(
+            read(new Dialect(new FieldNames("")), append.replace("leader_id", "last_log_index"))
+                .log())
+        .isEmpty();
+  }
 }
