@@ -394,10 +394,10 @@ function _picocli_raftctl_testraft() {
   local prev_word=${COMP_WORDS[COMP_CWORD-1]}
 
   local commands=""
-  local flag_opts="'-h' '--help' '--race' '--durable' '--open'"
-  local arg_opts="'-o' '--output' '--lab' '--stage' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
+  local flag_opts="'-h' '--help' '--durable' '--race' '--open'"
+  local arg_opts="'-o' '--output' '--lab' '--grpc' '--call' '--config' '--stage' '-n' '--nodes' '--names' '--seed' '--data' '--report' '--new'"
   local FORMAT_option_args=("text" "json") # --output values
-  local STAGE_option_args=("election" "replication" "partitions" "unreliable" "restarts") # --stage values
+  local STAGE_option_args=("election" "replication" "partitions" "unreliable" "restarts" "snapshots") # --stage values
   local LANGUAGE_option_args=("python" "java" "go") # --new values
 
   type compopt &>/dev/null && compopt +o default
@@ -409,6 +409,21 @@ function _picocli_raftctl_testraft() {
       return $?
       ;;
     '--lab')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--grpc')
+      local IFS=$'\n'
+      type compopt &>/dev/null && compopt -o filenames
+      COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files
+      return $?
+      ;;
+    '--call')
+      return
+      ;;
+    '--config')
       local IFS=$'\n'
       type compopt &>/dev/null && compopt -o filenames
       COMPREPLY=( $( compgen -f -- "${curr_word}" ) ) # files

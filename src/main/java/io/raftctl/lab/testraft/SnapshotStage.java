@@ -124,7 +124,7 @@ final class SnapshotStage extends Schedule {
         && requests.size() >= REPEATS_MAX
         && replies.stream().allMatch(MessageMatcher.REPLY.but(MessageMatcher.YES).inTerm(term()))) {
       String message =
-          "%s refused the same AppendEntries %d times, but %s neither went back nor sent its snapshot"
+          "%s refused the same request %d times, but %s neither went back nor sent its snapshot"
               .formatted(follower(), requests.size(), leader());
       throw new Finding(Requirement.LOG_REPAIR, leader(), message).with(replies.getLast());
     }

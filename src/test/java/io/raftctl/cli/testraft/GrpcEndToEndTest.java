@@ -97,6 +97,31 @@ class GrpcEndToEndTest {
   }
 
   @Test
+  void missingProtocIsNamed() throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String jar = System.getProperty("raftctl.jar");
+
+    ProcessRun run =
+        Order.of(
+                folder,
+                "env",
+                "PATH=/none",
+                java,
+                "-jar",
+                jar,
+                "test-raft",
+                "--grpc",
+                "sample.proto",
+                "--",
+                "x",
+                "{nodes}")
+            .run();
+
+    run.assertExit(3);
+    assertThat(run.err()).hasLineCount(1).contains("needs protoc", "descriptor set");
+  }
+
+  @Test
   void callThatTheSchemaLacksIsNamed() throws Exception {
     Files.writeString(
         folder.resolve("part.proto"),

@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Compiles a `.proto` file with the user's `protoc`, or with the one in Python's `grpcio-tools`.
 final class Protoc {
   private static final List<List<String>> COMMANDS =
       List.of(List.of("protoc"), List.of("python3", "-m", "grpc_tools.protoc"));
+
+  private static final Pattern WARNING = Pattern.compile("(?i)warning|^W[0-9]{4} ");
 
   private Protoc() {}
 
@@ -49,10 +52,10 @@ final class Protoc {
       if (output.contains("No module named")) {
         return false;
       }
+      String error =
+          output.lines().filter(line -> !WARNING.matcher(line).find()).findFirst().orElse("");
       throw ClusterException.usage(
-          "protoc cannot compile %s: %s"
-              .formatted(
-                  file.getFileName(), Problem.oneLine(output.lines().findFirst().orElse(""))),
+          "protoc cannot compile %s: %s".formatted(file.getFileName(), Problem.oneLine(error)),
           "correct that, or give --grpc a descriptor set from your build");
     } catch (IOException e) {
       return false;

@@ -71,7 +71,6 @@ public final class SampleGrpcProgram {
         java,
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
-        "-XX:-BytecodeVerificationRemote",
         "-cp",
         path,
         SampleGrpcProgram.class.getName());
