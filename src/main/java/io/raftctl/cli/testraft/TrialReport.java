@@ -148,7 +148,8 @@ final class TrialReport implements Trial.Listener {
       facts.add(List.of("--names", "Check these guesses, and put them into a file for --names:"));
       guesses.forEach(guess -> facts.add(List.of("", guess.line())));
     } else if (!trial.coverage().unrecognized().isEmpty()) {
-      facts.add(List.of("--names", "If your messages have these fields, name them with --names."));
+      String advice = "If your messages have these fields, name them with --names.";
+      facts.add(List.of("--names", advice + " A term inside a string cannot be read."));
     }
     return facts;
   }

@@ -20,6 +20,7 @@ final class RestartStage extends Schedule {
     return List.of(
         new Situation("a restart after a vote", 3, knowsVotes, this::afterVote),
         new Situation("a restart after a confirmed entry", 2, knowsLogs, this::afterEntry),
+        new Situation("a restart after a conflict", 3, knowsLogs, this::afterConflict),
         new Situation("a restart of all nodes", 1, true, this::allNodes),
         new Situation("random restarts", 1, true, this::randomRestarts),
         new Situation("replies before a save", 2, knowsLogs, this::unsavedReplies)
@@ -54,6 +55,24 @@ final class RestartStage extends Schedule {
     restart(List.of(follower()));
     observe(List.of());
     elections.timeOut(follower());
+  }
+
+  /// A deposed leader replaces its last entries with those of the new one, and is restarted. Its
+  /// next request for votes shows its log.
+  ///
+  /// Exposes a follower that saves appended entries, but not those that replace others.
+  private void afterConflict() {
+    network.allowOnly(ALL.but(ENTRIES));
+    clients.send(1);
+    elections.elect(follower(), followers());
+    // Only an uncommitted entry counts, because a snapshot could explain the loss of another one.
+    network.allowOnly(MessageMatcher.at(leader()).or(ALL.but(ENTRIES)).but(CAMPAIGN));
+    MessageMatcher confirmation = MessageMatcher.YES.from(leader()).answering(clients.propose(1));
+    expect(
+        confirmation, startMicros(), allBut(leader(), follower()), leader() + " replaced no entry");
+    network.allowOnly(ALL.but(MessageMatcher.at(leader())));
+    restart(List.of(leader()));
+    elections.timeOut(leader());
   }
 
   /// All nodes are killed after acknowledged writes, and restarted. Then clients read.

@@ -66,7 +66,7 @@ public final class Trial {
 
   /// After a missed situation, a run cannot pass. It looks for a broken rule with fewer attempts,
   /// and ends after this time or this many election timeouts, whichever is longer.
-  private static final int ATTEMPTS_AFTER_MISS = 2;
+  private static final int ATTEMPTS_AFTER_MISS = 3;
 
   private static final long MICROS_AFTER_MISS = 140 * TestedCluster.SECOND;
   private static final int TIMEOUTS_AFTER_MISS = 100;
@@ -161,7 +161,9 @@ public final class Trial {
       }
       network.dialect().ambiguity().ifPresent(reason -> endUndecided(reason, missed));
     } catch (Finding broken) {
-      doubt(broken).ifPresentOrElse(reason -> endUndecided(reason, missed), () -> finding = broken);
+      doubt(broken)
+          .ifPresentOrElse(
+              reason -> endUndecided(reason, missed), () -> finding = explained(broken));
     }
     Result result =
         finding != null ? Result.FAIL : missed.isEmpty() ? Result.PASS : Result.UNDECIDED;
@@ -184,6 +186,13 @@ public final class Trial {
       hasMissed = true;
       missed.put(situation, reason);
     }
+  }
+
+  /// A handler that fails explains a lack of progress better than the rule does.
+  private Finding explained(Finding broken) {
+    boolean isAboutProgress =
+        broken.rule().teaching().filter(Requirement.Teaching::isAboutProgress).isPresent();
+    return isAboutProgress ? broken.with(network.lastHandlerFailure().stream().toList()) : broken;
   }
 
   /// The reason why a finding may not be the program's fault; empty if there is none.

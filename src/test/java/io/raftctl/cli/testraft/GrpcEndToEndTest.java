@@ -97,6 +97,23 @@ class GrpcEndToEndTest {
   }
 
   @Test
+  void exceptionInAHandlerIsPartOfTheProof() throws Exception {
+    Path example = Path.of(System.getProperty("raftctl.basedir"), "docs/examples/grpc");
+    Files.copy(example.resolve("raft.proto"), folder.resolve("raft.proto"));
+    String code = Files.readString(example.resolve("node.py"));
+    Files.writeString(
+        folder.resolve("node.py"), code.replace("is_accepted = self.", "is_accepted = self.typo."));
+    Order.of(folder, "protoc", "--python_out=.", "raft.proto").run().assertExit(0);
+
+    ProcessRun run =
+        run(
+            List.of("--grpc", "raft.proto", "-o", "json"),
+            List.of("/usr/bin/python3", "node.py", "{id}", "{listen}", "{peers:{address}| }"));
+
+    assertThat(run.out()).containsPattern("AppendEntries failed with UNKNOWN .*typo");
+  }
+
+  @Test
   void missingProtocIsNamed() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String jar = System.getProperty("raftctl.jar");

@@ -141,6 +141,23 @@ class TrialTest {
   }
 
   @Test
+  void repeatedSnapshotIsFoundBeforeAnElectionHidesIt() throws InterruptedException {
+    assertThat(SimulatedPrograms.trial(Bug.REPEATS_SNAPSHOT.planted(), 3, 300, 1).finding())
+        .hasMessageContaining("more times, and no AppendEntries");
+  }
+
+  @Test
+  void stageOfRestartsAloneFindsAMissingSaveAfterAConflict() throws InterruptedException {
+    var programs = new SimulatedPrograms(Set.of(Bug.FORGETS_REPLACED_ENTRIES), 300, 1);
+    Trial trial = new Trial(new Network(5, programs, new FieldNames("")), 1);
+
+    trial.run(List.of(Stage.RESTARTS), new Trial.Listener() {});
+
+    assertThat(trial.finding().rule()).isEqualTo(Requirement.STORED_LOG);
+    assertThat(trial.situation()).isEqualTo("a restart after a conflict");
+  }
+
+  @Test
   void missingSavesEndARunOnlyInTheStageOfRestarts() throws InterruptedException {
     Trial trial = SimulatedPrograms.trial(Bug.SAVES_VOTE_AFTER_REPLY.planted(), 3, 300, 1);
 
@@ -151,7 +168,7 @@ class TrialTest {
   }
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, Depth.count(27, 500));
+    return IntStream.rangeClosed(1, Depth.count(50, 500));
   }
 
   @ParameterizedTest

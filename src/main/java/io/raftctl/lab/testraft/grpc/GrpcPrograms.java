@@ -247,6 +247,10 @@ public final class GrpcPrograms implements Programs {
   /// An error or an empty message says nothing that the judge could read, so it is not held back.
   private void onReply(long callId, PeerCall call, RawCalls.Reply reply) {
     MethodDescriptor method = methodOf(call);
+    if (!reply.status().isOk()) {
+      String text = method.getName() + " failed with " + text(method, reply);
+      print(call.to(), "c0", JsonData.of("type", "handler_failed").and("text", text));
+    }
     if (!reply.status().isOk() || method.getOutputType().getFields().isEmpty()) {
       call.finish(reply);
       return;

@@ -1,10 +1,12 @@
 package io.raftctl.lab.testraft.judge;
 
+import io.raftctl.lab.testraft.wire.MessageMatcher;
 import io.raftctl.lab.testraft.wire.Step;
 import io.raftctl.lab.testraft.wire.Step.Applied;
 import io.raftctl.lab.testraft.wire.Step.Snapshot;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the commands and snapshots that the nodes report as applied (Figure 3, State Machine
@@ -18,6 +20,9 @@ final class AppliedCommands {
 
   /// The last snapshot that each node has taken or installed.
   private final TreeMap<String, Snapshot> snapshots = new TreeMap<>();
+
+  /// The last snapshot that has reached each node from a peer.
+  private final TreeMap<String, Step.Delivered> arrivals = new TreeMap<>();
 
   /// The kill of each node that has applied no command since.
   private final TreeMap<String, Step.Killed> kills = new TreeMap<>();
@@ -52,6 +57,12 @@ final class AppliedCommands {
     return new Finding(Requirement.APPLY_ORDER, step.node(), message).with(proof);
   }
 
+  void delivered(Step.Delivered step) {
+    if (step.packet().is(MessageMatcher.SNAPSHOT)) {
+      arrivals.put(step.packet().to(), step);
+    }
+  }
+
   void snapshot(Snapshot step) {
     switch (step.use()) {
       case TAKES -> snapshots.put(step.node(), step);
@@ -61,18 +72,21 @@ final class AppliedCommands {
   }
 
   private void installed(Snapshot step) {
+    List<Step> proof =
+        Stream.<Step>concat(Stream.ofNullable(arrivals.get(step.node())), Stream.of(step)).toList();
     String act = step.node() + " installed a snapshot up to index " + step.index();
     if (step.dataIndex() != step.index()) {
       String data = step.dataIndex() < 0 ? "is empty or corrupt" : "ends at " + step.dataIndex();
       throw new Finding(Requirement.STORED_SNAPSHOT, step.node(), act + ", whose data " + data)
-          .with(List.of(step));
+          .with(proof);
     }
     snapshots.put(step.node(), step);
     Progress last = progress.put(step.node(), new Progress(step.index(), step));
     if (last != null && last.index > step.index()) {
       String message = act + ", although it had applied index " + last.index;
       throw new Finding(Requirement.STALE_SNAPSHOT, step.node(), message)
-          .with(List.of(last.by, step));
+          .with(List.of(last.by))
+          .with(proof);
     }
   }
 

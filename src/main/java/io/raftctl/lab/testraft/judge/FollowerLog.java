@@ -73,8 +73,15 @@ final class FollowerLog {
 
   void accepted(Packet reply) {
     if (reply.answers(packet -> !mayHave(packet.rpc().previous(), reply.from()))) {
-      String act = "accepted AppendEntries after %s, which it had never got";
-      throw Requirement.LOG_MATCHING.brokenBy(reply, act, reply.request().rpc().previous());
+      Position previous = reply.request().rpc().previous();
+      String other =
+          received.stream()
+              .filter(entry -> entry.index() == previous.index())
+              .max(Comparator.comparingLong(Position::term))
+              .map(entry -> "; it had got " + entry)
+              .orElse("");
+      String act = "accepted AppendEntries after %s, which it had never got%s";
+      throw Requirement.LOG_MATCHING.brokenBy(reply, act, previous, other);
     }
     // A node may answer a request from before its commit index without taking the entries.
     Position last =

@@ -138,6 +138,7 @@ public final class Judge {
 
   private void delivered(Step.Delivered step, Node node) {
     leaders.delivered(step);
+    appliedCommands.delivered(step);
     commits.delivered(step, logs);
     node.pairing(step.packet().from()).delivered(step);
     node.log.delivered(step);

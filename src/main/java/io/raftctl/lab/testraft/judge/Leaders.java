@@ -11,7 +11,9 @@ import io.raftctl.lab.testraft.wire.Packet;
 import io.raftctl.lab.testraft.wire.Rpc;
 import io.raftctl.lab.testraft.wire.Step.Delivered;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,6 +33,9 @@ public final class Leaders {
 
   private final List<Packet> requests = new ArrayList<>();
   private final List<Delivered> votes = new ArrayList<>();
+
+  /// The first message of each term that has reached each node.
+  private final Map<String, TreeMap<Long, Delivered>> termArrivals = new HashMap<>();
 
   Leaders(int majority, Dialect dialect) {
     this.majority = majority;
@@ -82,7 +87,12 @@ public final class Leaders {
     return requests.stream().filter(VOTE.from(sent.from()).inTerm(sent.term())).findFirst();
   }
 
+  private Map<Long, Delivered> termArrivals(String node) {
+    return termArrivals.computeIfAbsent(node, _ -> new TreeMap<>());
+  }
+
   void delivered(Delivered step) {
+    termArrivals(step.packet().to()).putIfAbsent(step.packet().term(), step);
     if (step.packet().is(YES) && !step.packet().answers(APPEND)) {
       votes.add(step);
     }
@@ -101,6 +111,14 @@ public final class Leaders {
   }
 
   private void requireMajority(Packet append, SortedSet<String> voters) {
+    Delivered news = termArrivals(append.from()).get(append.term());
+    if (voters.size() < majority && campaign(append).isEmpty() && news != null) {
+      String act =
+          "acted as the leader of term %s, which it had learnt from %s and never campaigned in";
+      throw Requirement.MAJORITY_VOTE
+          .brokenBy(append, act, append.term(), news.packet().from())
+          .with(List.of(news));
+    }
     if (voters.size() < majority) {
       // A vote that was delivered shortly before the request may have been handled after it.
       long since = campaign(append).orElse(append).micros() - REORDERING_MICROS;

@@ -28,6 +28,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Carries all messages of a run, records them, and passes them to the judge. One thread uses it,
 /// and time passes only in [#await].
@@ -73,6 +74,7 @@ public final class Network {
   /// Whether each planned arrival was too late, by its time.
   private final TreeMap<Long, Boolean> arrivals = new TreeMap<>();
 
+  private @Nullable Step lastHandlerFailure;
   private boolean isJudging;
   private long lastMicros;
 
@@ -294,8 +296,19 @@ public final class Network {
       case "snapshot_loaded" -> record(new Step.Snapshot(now(), node, Use.LOADS, index, dataIndex));
       case "snapshot_installed" ->
           record(new Step.Snapshot(now(), node, Use.INSTALLS, index, dataIndex));
+      case "handler_failed" -> {
+        String text = node + "'s " + Packet.longExcerpt(body.getString("text", ""));
+        lastHandlerFailure =
+            new Step.Note(now(), text, JsonData.of("what", "says").and("text", text));
+        record(lastHandlerFailure);
+      }
       default -> {}
     }
+  }
+
+  /// The last request that a node has answered with an error instead of a reply.
+  public Optional<Step> lastHandlerFailure() {
+    return Optional.ofNullable(lastHandlerFailure);
   }
 
   /// The proof also has the first entries that the node has sent since the request, and the

@@ -12,6 +12,8 @@ public final class Packet implements Step {
   private static final int EXCERPT_HEAD = 70;
   private static final int EXCERPT_TAIL = 30;
 
+  private static final int LONG_EXCERPT_CHARS = 400;
+
   private final long micros;
   private final String from;
   private final String to;
@@ -135,6 +137,14 @@ public final class Packet implements Step {
   @Override
   public String toString() {
     return from + " > " + to + " " + rpc;
+  }
+
+  /// The first 400 characters of a program's text, without control characters.
+  public static String longExcerpt(String text) {
+    String line = Problem.oneLine(text);
+    return line.length() > LONG_EXCERPT_CHARS
+        ? line.substring(0, LONG_EXCERPT_CHARS) + "..."
+        : line;
   }
 
   /// The beginning and the end of a program's text, without control characters.

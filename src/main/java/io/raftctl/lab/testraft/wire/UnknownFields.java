@@ -2,7 +2,6 @@ package io.raftctl.lab.testraft.wire;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
-import io.raftctl.api.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -30,8 +29,6 @@ public final class UnknownFields {
   /// A program with random names must not fill the memory.
   private static final int NAMES_MAX = 200;
 
-  private static final int MESSAGE_CHARS_MAX = 400;
-
   /// @param line for the file of `--names`
   /// @param message one of the program's messages that has the field
   public record Guess(String line, String message) {}
@@ -58,9 +55,7 @@ public final class UnknownFields {
   private void add(String name, Object value, Fields message, boolean isInEntry, JsonObject body) {
     String key = message.type + " " + isInEntry + " " + name;
     if (unknown.size() < NAMES_MAX && !unknown.containsKey(key) && !"".equals(value)) {
-      String text = Problem.oneLine(JsonWriter.string(body));
-      String shown =
-          text.length() > MESSAGE_CHARS_MAX ? text.substring(0, MESSAGE_CHARS_MAX) + "..." : text;
+      String shown = Packet.longExcerpt(JsonWriter.string(body));
       unknown.put(key, new Unknown(name, value, message.values.keySet(), isInEntry, shown));
     }
   }

@@ -223,4 +223,13 @@ class JudgeTest {
 
     assertThat(broken).containsExactly(Requirement.REPLY_TERM);
   }
+
+  @Test
+  void leaderThatGoesOnInAnotherNodesTermIsNotBlamedForOldVotes() {
+    deliver(askForVote("n3", "n1", 2));
+
+    send("n1", "n2", JsonData.of("type", "heartbeat").and("term", 2));
+
+    assertThat(broken).containsExactly(Requirement.MAJORITY_VOTE);
+  }
 }

@@ -39,6 +39,7 @@ public enum Bug {
   FORGETS_TERM("stored-vote"),
   FORGETS_LOG("stored-log"),
   FORGETS_LAST_ENTRY("stored-log"),
+  FORGETS_REPLACED_ENTRIES("stored-log"),
   READS_LOCALLY("read-quorum"),
   REFUSES_OPEN_REQUESTS("definite-error"),
   CAS_IGNORES_VALUE("linearizability"),

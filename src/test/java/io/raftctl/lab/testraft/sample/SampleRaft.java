@@ -51,6 +51,9 @@ final class SampleRaft {
   private long leaderSeenMicros;
   private boolean isSnapshotRequested;
 
+  /// The stored log, while a bug has not saved the newer one.
+  private List<JsonObject> logBeforeConflict;
+
   /// Whether the vote or the log has been saved while the current request was handled.
   private boolean hasSaved;
 
@@ -81,7 +84,7 @@ final class SampleRaft {
   JsonObject stored() {
     return JsonData.of("term", term)
         .and("votedFor", votedFor)
-        .and("log", new JsonArray(log))
+        .and("log", new JsonArray(logBeforeConflict == null ? log : logBeforeConflict))
         .and("snapshot", snapshot);
   }
 
@@ -323,9 +326,13 @@ final class SampleRaft {
     if (has(Bug.ALWAYS_TRUNCATES)) {
       truncateAfter(index);
     }
+    List<JsonObject> before = has(Bug.FORGETS_REPLACED_ENTRIES) ? List.copyOf(log) : null;
+    boolean hasConflict = false;
     for (Object each : body.getArray("entries", new JsonArray())) {
       JsonObject entry = (JsonObject) each;
       if (++index > lastIndex() || termAt(index) != entry.getInt("term")) {
+        hasConflict |= index <= lastIndex();
+        logBeforeConflict = hasConflict ? before : null;
         truncateAfter(index - 1);
         log.add(entry);
         hasSaved = !has(Bug.SAVES_ENTRIES_AFTER_REPLY);

@@ -84,14 +84,19 @@ public final class SimulatedPrograms implements Programs {
     return features.contains(feature);
   }
 
-  /// A call's deadline is the longest election timeout.
   @Override
   public boolean canReceive(Packet packet) {
-    if (!choices.contains(Kind.GRPC) || packet.inReplyTo() == 0) {
-      return true;
-    }
-    Long called = openCalls.remove(packet.to() + " " + packet.inReplyTo());
-    return called != null && now - called < 2 * timeoutMicros;
+    return !choices.contains(Kind.GRPC) || endsCall(packet.to(), packet.inReplyTo());
+  }
+
+  /// A call gets one reply, within the longest election timeout.
+  private boolean endsCall(String node, long inReplyTo) {
+    Long called = openCalls.remove(node + " " + inReplyTo);
+    return inReplyTo == 0 || (called != null && now - called < 2 * timeoutMicros);
+  }
+
+  private static JsonObject body(String line) {
+    return Json.object(line).getObject("body");
   }
 
   @Override
@@ -114,14 +119,18 @@ public final class SimulatedPrograms implements Programs {
 
   @Override
   public void write(String node, String line) {
-    if (running.containsKey(node)) {
+    // The lab's adapter drops a reply without telling the network.
+    boolean isDropped =
+        choices.contains(Kind.LAB) && !endsCall(node, body(line).getLong("in_reply_to"));
+    if (running.containsKey(node) && !isDropped) {
       add(node, line, true);
     }
   }
 
   private void add(String node, String text, boolean isInput) {
+    // One thread reports the applied commands.
     long delay =
-        choices.contains(Trait.THREADS)
+        choices.contains(Trait.THREADS) && !text.contains("\"dest\":\"c0\"")
             ? random.nextLong(random.nextInt(50) == 0 ? 30_000 : 2_000)
             : 0;
     long earliest = isInput || text.contains("init_ok") ? 0 : silentUntil.getOrDefault(node, 0L);
@@ -145,9 +154,8 @@ public final class SimulatedPrograms implements Programs {
       }
       Line line = lines.remove();
       if (!line.isInput) {
-        if (choices.contains(Kind.GRPC)) {
-          openCalls.put(
-              line.node + " " + Json.object(line.text).getObject("body").getLong("msg_id"), now);
+        if (choices.contains(Kind.GRPC) || choices.contains(Kind.LAB)) {
+          openCalls.put(line.node + " " + body(line.text).getLong("msg_id"), now);
         }
         return new Output(line.node, line.number, line.text);
       }
