@@ -24,7 +24,7 @@ final class ElectionStage extends Schedule {
   private static final int RETRY_STEPS = 4;
 
   private static final int CANDIDATES = 3;
-  private static final int ELECTION_ATTEMPTS = 3;
+  private static final int ELECTION_ATTEMPTS = 2;
 
   /// The attempts in which none of three candidates has won in time.
   private int electionsMissed;

@@ -96,7 +96,7 @@ final class SnapshotStage extends Schedule {
 
   /// Returns the snapshot that the follower has got.
   private Packet catchUpBySnapshot() {
-    network.allowOnly(ALL.but(MessageMatcher.at(follower())));
+    network.allowOnly(ALL.but(ALL.to(follower())).but(CAMPAIGN));
     clients.propose(MISSED_ENTRIES);
     compactLeader();
     long healed = network.now();

@@ -126,7 +126,7 @@ public final class Trial {
     return new Coverage(cluster);
   }
 
-  /// Runs all stages. That of snapshots is not even listed unless raftctl can request them.
+  /// Runs all stages. `snapshots` is listed only for a program that takes them on request.
   public void runAll(Listener listener) throws InterruptedException {
     Predicate<Stage> isListed = stage -> stage != Stage.SNAPSHOTS || network.has(Feature.SNAPSHOTS);
     run(Stream.of(Stage.values()).filter(isListed).toList(), listener);

@@ -100,8 +100,7 @@ final class UnreliableStage extends Schedule {
     repeat(replies);
     observe(List.of());
     // A program whose calls have short deadlines never gets a late vote.
-    boolean haveArrived =
-        network.senders(startMicros(), replies.and(DELIVERED)).size() + 1 >= majority;
+    boolean haveArrived = sent(replies.but(DELIVERED)).isEmpty();
     require(haveArrived || ++lateVotesMissed >= LATE_VOTE_ATTEMPTS, "no late vote arrived");
   }
 

@@ -124,7 +124,10 @@ public final class Judge {
             && !reply.is(MessageMatcher.HEARTBEAT_REPLY)
             && reply.answers(APPEND.inTerm(term));
     if (reply.is(YES) && reply.answers(VOTE.inTerm(term))) {
-      node.terms.voted(reply, term);
+      // Many programs record their leader as their vote. A vote after its election does no harm.
+      if (!reply.to().equals(leaders.of(term))) {
+        node.terms.voted(reply, term);
+      }
       node.log.voted(reply);
       node.saves.voted(reply);
     } else if (isOfLog && reply.is(YES)) {

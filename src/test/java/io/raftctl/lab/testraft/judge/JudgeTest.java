@@ -232,4 +232,16 @@ class JudgeTest {
 
     assertThat(broken).containsExactly(Requirement.MAJORITY_VOTE);
   }
+
+  @Test
+  void lateVoteForTheElectedLeaderIsNoSecondVote() {
+    Packet late = askForVote("n1", "n3", 1);
+    askForVote("n3", "n2", 1);
+    append(0, 0, 0);
+    deliver(late);
+
+    vote("n3", "n1", 1);
+
+    assertThat(broken).isEmpty();
+  }
 }
