@@ -235,6 +235,7 @@ public final class Trial {
     return finding != null || isDoubtful;
   }
 
+  /// The cluster is settled afterwards, as it is after each situation.
   private Schedule prepare(Stage stage, Listener listener) {
     if (!hasStarted) {
       listener.begins(stage, situation);
@@ -254,7 +255,6 @@ public final class Trial {
     if (stage == Stage.SNAPSHOTS) {
       announce(stage, "the first snapshots", listener);
     }
-    cluster.settle();
     return switch (stage) {
       case ELECTION -> new ElectionStage(cluster);
       case REPLICATION -> new ReplicationStage(cluster);
