@@ -96,14 +96,31 @@ class GrpcEndToEndTest {
     assertThat(folder.resolve("state.json")).doesNotExist();
   }
 
-  @Test
-  void exceptionInAHandlerIsPartOfTheProof() throws Exception {
+  /// Writes the manual's example, with one change in its code.
+  private void writeExample(String old, String changed) throws Exception {
     Path example = Path.of(System.getProperty("raftctl.basedir"), "docs/examples/grpc");
     Files.copy(example.resolve("raft.proto"), folder.resolve("raft.proto"));
     String code = Files.readString(example.resolve("node.py"));
-    Files.writeString(
-        folder.resolve("node.py"), code.replace("is_accepted = self.", "is_accepted = self.typo."));
+    Files.writeString(folder.resolve("node.py"), code.replace(old, changed));
     Order.of(folder, "protoc", "--python_out=.", "raft.proto").run().assertExit(0);
+  }
+
+  @Test
+  void programThatIgnoresItsPeersAddressesIsNotAccused() throws Exception {
+    writeExample("sys.argv[3:]", "[]");
+
+    ProcessRun run =
+        run(
+            List.of("--grpc", "raft.proto"),
+            List.of("/usr/bin/python3", "node.py", "{id}", "{listen}", "{peers}"));
+
+    run.assertExit(3);
+    assertThat(run.err()).contains("no node has called a peer", "{peers} or {nodes}");
+  }
+
+  @Test
+  void exceptionInAHandlerIsPartOfTheProof() throws Exception {
+    writeExample("is_accepted = self.", "is_accepted = self.typo.");
 
     ProcessRun run =
         run(
@@ -138,16 +155,17 @@ class GrpcEndToEndTest {
     assertThat(run.err()).hasLineCount(1).contains("needs protoc", "descriptor set");
   }
 
-  @Test
-  void callThatTheSchemaLacksIsNamed() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"Other(, not in the schema", "RequestVote(stream, a stream"})
+  void callThatDoesNotFitTheSchemaIsNamed(String declaration, String expected) throws Exception {
+    String schema = Files.readString(folder.resolve("sample.proto"));
     Files.writeString(
-        folder.resolve("part.proto"),
-        Files.readString(folder.resolve("sample.proto")).replaceAll("rpc RequestVote.*", ""));
+        folder.resolve("other.proto"), schema.replace("RequestVote(", declaration + " "));
 
-    ProcessRun run = runSample("part.proto", List.of());
+    ProcessRun run = runSample("other.proto", List.of());
 
     run.assertExit(3);
-    assertThat(run.err()).contains("called sample.Raft/RequestVote, which is not in the schema");
+    assertThat(run.err()).contains("called sample.Raft/RequestVote, which is " + expected);
   }
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package io.raftctl.lab.testraft.grpc;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonWriter;
 import io.grpc.Metadata;
@@ -25,19 +24,14 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of a Raft that uses gRPC. Each call between them, and each reply, becomes a line for
-/// the network, and goes on only if the network delivers that line.
-///
-/// gRPC's threads report calls and replies. All public methods belong to the network's thread.
+/// The nodes of a Raft that uses gRPC: their ports, their processes, and the [CallRelay] between
+/// them. All public methods belong to the network's thread.
 public final class GrpcPrograms implements Programs {
   private static final long POLL_MICROS = 20_000;
 
@@ -51,7 +45,7 @@ public final class GrpcPrograms implements Programs {
   public record Setup(
       NodeTemplate command, List<String> schemas, String call, int nodes, boolean isDurable) {}
 
-  private final Schema schema;
+  private final CallRelay relay;
   private final @Nullable WriteCall write;
   private final int firstNumber;
   private final List<String> names;
@@ -62,21 +56,14 @@ public final class GrpcPrograms implements Programs {
   private final Map<String, UserProgram> commands = new HashMap<>();
   private final Map<String, GrpcNode> running = new ConcurrentHashMap<>();
 
-  /// By their `msg_id`.
-  private final Map<Long, PeerCall> calls = new ConcurrentHashMap<>();
-
-  private final Map<Long, RawCalls.Reply> replies = new ConcurrentHashMap<>();
-  private final AtomicLong lastId = new AtomicLong();
   private long lastReadyMicros;
-
-  /// A mistake in the setup that a thread of gRPC has found.
-  private volatile @Nullable ClusterException problem;
 
   /// @param folder gets a folder and a log for each node
   /// @throws ClusterException if the setup is wrong
   public GrpcPrograms(Setup setup, Path folder) throws IOException, InterruptedException {
     Placeholders used = setup.command.check();
-    schema = Schema.read(setup.schemas, setup.command.directory(), folder);
+    Schema schema = Schema.read(setup.schemas, setup.command.directory(), folder);
+    relay = new CallRelay(schema, this::print);
     write = setup.call.isEmpty() ? null : WriteCall.parse(setup.call, schema);
     firstNumber = used.hasUsed("index") && !used.hasUsed("id") ? 0 : 1;
     hasClientPort = used.hasUsed("client-port");
@@ -154,8 +141,7 @@ public final class GrpcPrograms implements Programs {
 
   @Override
   public boolean canReceive(Packet packet) {
-    PeerCall answered = calls.get(packet.inReplyTo());
-    return answered == null || answered.isOpen();
+    return !relay.hasEnded(packet.inReplyTo());
   }
 
   @Override
@@ -166,105 +152,26 @@ public final class GrpcPrograms implements Programs {
     if (target == null || body.getString("type").equals("init")) {
       return;
     }
-    long id = body.getLong("msg_id");
-    if (!names.contains(message.getString("src"))) {
-      sendWrite(message.getString("src"), node, target, body);
-    } else if (body.has("in_reply_to")) {
-      requireNonNull(calls.get(body.getLong("in_reply_to")))
-          .finish(requireNonNull(replies.get(id)));
+    String sender = message.getString("src");
+    if (names.contains(sender)) {
+      relay.deliver(body, target);
     } else {
-      PeerCall call = requireNonNull(calls.get(id));
-      call.deliver(target.peerChannel(), reply -> guarded(target, () -> onReply(id, call, reply)));
-    }
-  }
-
-  private void sendWrite(String client, String node, GrpcNode target, JsonObject body) {
-    MethodDescriptor method = requireNonNull(write).method();
-    byte[] request = write.request(body.getLong("key"), body.getLong("value"));
-    Consumer<RawCalls.Reply> report =
-        reply ->
-            print(node, client, JsonData.of("type", "answer").and("text", text(method, reply)));
-    RawCalls.call(
-        target.clientChannel(),
-        Schema.wireName(method),
-        new Metadata(),
-        request,
-        reply -> guarded(target, () -> report.accept(reply)));
-  }
-
-  private static String text(MethodDescriptor method, RawCalls.Reply reply) {
-    return reply.status().isOk()
-        ? JsonWriter.string(MessageJson.of(method.getOutputType(), reply.message()))
-        : reply.status().getCode() + " " + Objects.toString(reply.status().getDescription(), "");
-  }
-
-  /// Handles a message of a process on a thread of gRPC, unless that process has been killed.
-  private void guarded(GrpcNode sender, Runnable handler) {
-    try {
-      if (sender.isReady()) {
-        handler.run();
-      }
-    } catch (ClusterException e) {
-      problem = e;
+      byte[] request = requireNonNull(write).request(body.getLong("key"), body.getLong("value"));
+      relay.callAsClient(
+          write.method(),
+          request,
+          target,
+          text -> print(node, sender, JsonData.of("type", "answer").and("text", text)));
     }
   }
 
   private void onCall(PeerCall call) {
     GrpcNode sender = running.get(call.from());
-    if (sender == null || !sender.isReady()) {
+    if (sender != null && sender.isReady()) {
+      relay.accept(call, sender);
+    } else {
       call.fail();
-      return;
     }
-    call.startTimeout();
-    guarded(sender, () -> reportCall(call));
-  }
-
-  private void reportCall(PeerCall call) {
-    MethodDescriptor method = methodOf(call);
-    long id = lastId.incrementAndGet();
-    calls.put(id, call);
-    JsonObject fields = MessageJson.of(method.getInputType(), call.request());
-    print(
-        call.from(),
-        call.to(),
-        JsonData.of("type", method.getName()).and("msg_id", id).and("fields", fields));
-  }
-
-  private MethodDescriptor methodOf(PeerCall call) {
-    MethodDescriptor method = schema.method(call.wireName());
-    String act = call.from() + " called " + Packet.excerpt(call.wireName());
-    if (method == null) {
-      throw ClusterException.unavailable(
-          act + ", which is not in the schema", "add its file with another --grpc");
-    }
-    if (method.isClientStreaming() || method.isServerStreaming()) {
-      throw ClusterException.unavailable(
-          act + ", which is a stream", "use unary calls between the nodes");
-    }
-    return method;
-  }
-
-  /// An error or an empty message says nothing that the judge could read, so it is not held back.
-  private void onReply(long callId, PeerCall call, RawCalls.Reply reply) {
-    MethodDescriptor method = methodOf(call);
-    if (!reply.status().isOk()) {
-      String text = method.getName() + " failed with " + text(method, reply);
-      print(call.to(), "c0", JsonData.of("type", "handler_failed").and("text", text));
-    }
-    if (!reply.status().isOk() || method.getOutputType().getFields().isEmpty()) {
-      call.finish(reply);
-      return;
-    }
-    long id = lastId.incrementAndGet();
-    replies.put(id, reply);
-    JsonData body =
-        JsonData.of("type", method.getName() + "Reply")
-            .and("msg_id", id)
-            .and("in_reply_to", callId);
-    print(
-        call.to(),
-        call.from(),
-        body.and("fields", MessageJson.of(method.getOutputType(), reply.message())));
   }
 
   private void print(String from, String to, JsonObject body) {
@@ -294,11 +201,8 @@ public final class GrpcPrograms implements Programs {
             print(name, "c0", JsonData.of("type", "init_ok"));
           }
         });
-    ClusterException found = problem;
-    if (found != null) {
-      throw found;
-    }
-    if (calls.isEmpty()
+    relay.check();
+    if (!relay.hasSeenCall()
         && micros() - lastReadyMicros > FIRST_CALL_MICROS_MAX
         && running.values().stream().allMatch(GrpcNode::isReady)) {
       throw ClusterException.unavailable(
