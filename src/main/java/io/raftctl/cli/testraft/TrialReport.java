@@ -147,7 +147,7 @@ final class TrialReport implements Trial.Listener {
     if (!guesses.isEmpty()) {
       facts.add(List.of("--names", "Check these guesses, and put them into a file for --names:"));
       guesses.forEach(guess -> facts.add(List.of("", guess.line())));
-    } else if (!trial.coverage().unrecognized().isEmpty()) {
+    } else if (!trial.uncheckedRules().unrecognized().isEmpty()) {
       String advice = "If your messages have these fields, name them with --names.";
       facts.add(List.of("--names", advice + " A term inside a string cannot be read."));
     }
@@ -155,7 +155,7 @@ final class TrialReport implements Trial.Listener {
   }
 
   private List<UnknownFields.Guess> guesses() {
-    return trial.coverage().unrecognized().isEmpty()
+    return trial.uncheckedRules().unrecognized().isEmpty()
         ? List.of()
         : trial.network().dialect().unknownFields().guesses();
   }
@@ -170,7 +170,7 @@ final class TrialReport implements Trial.Listener {
     Finding finding = trial.finding();
     if (finding == null) {
       facts.add(List.of(trial.verdict().word(), "No rule was broken in the situations reached."));
-      trial.coverage().unchecked().forEach(rule -> facts.add(List.of("not checked", rule)));
+      trial.uncheckedRules().all().forEach(rule -> facts.add(List.of("not checked", rule)));
       facts.addAll(namesAdvice());
       return facts;
     }
@@ -209,7 +209,7 @@ final class TrialReport implements Trial.Listener {
           .teaching()
           .ifPresent(rule -> json.and("section", rule.section()).and("lesson", rule.lesson()));
     }
-    json.and("recognized", types()).and("unchecked", trial.coverage().unchecked());
+    json.and("recognized", types()).and("unchecked", trial.uncheckedRules().all());
     json.put("suggestedNames", guesses().stream().map(UnknownFields.Guess::line).toList());
     json.put("unusedNames", unusedNames());
     return json.and("seed", trial.seed()).and("logs", folder.toString());

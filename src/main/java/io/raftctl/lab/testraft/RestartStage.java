@@ -5,9 +5,11 @@ import static io.raftctl.lab.testraft.wire.MessageMatcher.CAMPAIGN;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.ENTRIES;
 import static io.raftctl.lab.testraft.wire.MessageMatcher.NONE;
 
+import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.network.Feature;
 import io.raftctl.lab.testraft.wire.MessageMatcher;
 import java.util.List;
+import java.util.Optional;
 
 /// Situations in which a node is killed right after a promise (Figure 2, State).
 final class RestartStage extends Schedule {
@@ -101,12 +103,9 @@ final class RestartStage extends Schedule {
   ///
   /// Exposes a missing save on a path that no restart has followed, and a save after the reply.
   private void unsavedReplies() {
-    network
-        .judge()
-        .unsavedReply()
-        .ifPresent(
-            finding -> {
-              throw finding;
-            });
+    Optional<Finding> unsaved = network.judge().unsavedReply();
+    if (unsaved.isPresent()) {
+      throw unsaved.get();
+    }
   }
 }

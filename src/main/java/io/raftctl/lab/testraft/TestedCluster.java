@@ -197,8 +197,8 @@ public final class TestedCluster {
   }
 
   private void measureHeartbeat() {
-    MessageMatcher link =
-        ALL.from(leader()).to(network.nodes().get(network.nodes().indexOf(leader()) == 0 ? 1 : 0));
+    String follower = network.nodes().get(network.nodes().getFirst().equals(leader()) ? 1 : 0);
+    MessageMatcher link = ALL.from(leader()).to(follower);
     long since = network.now();
     network.pass(timeoutMicros);
     long[] at = network.sent(since, link).stream().mapToLong(Packet::micros).toArray();

@@ -1,6 +1,5 @@
 package io.raftctl.lab.testraft;
 
-import io.raftctl.api.JsonData;
 import io.raftctl.lab.Named;
 import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.judge.Requirement;
@@ -122,8 +121,8 @@ public final class Trial {
     return hasStarted;
   }
 
-  public Coverage coverage() {
-    return new Coverage(cluster);
+  public UncheckedRules uncheckedRules() {
+    return new UncheckedRules(cluster);
   }
 
   /// Runs all stages. `snapshots` is listed only for a program that takes them on request.
@@ -269,9 +268,7 @@ public final class Trial {
     situation = title;
     situationMicros = network.now();
     listener.begins(stage, title);
-    String text = "Next situation: " + title + ".";
-    network.record(
-        new Step.Note(network.now(), text, JsonData.of("what", "says").and("text", text)));
+    network.record(Step.Note.comment(network.now(), "Next situation: " + title + "."));
   }
 
   public Result verdict() {

@@ -79,7 +79,7 @@ class TrialTest {
     assertThat(trial.verdict())
         .as("%s %s %s", traits, trial.finding(), trial.outcomes())
         .isEqualTo(Result.PASS);
-    assertThat(trial.coverage().unchecked()).isEmpty();
+    assertThat(trial.uncheckedRules().all()).isEmpty();
     assertThat(trial.network().now()).as("simulated microseconds").isLessThan(90_000_000);
   }
 
@@ -119,7 +119,7 @@ class TrialTest {
     Trial trial = SimulatedPrograms.trial(Set.of(Kind.GRPC, Bug.ANSWERS_BEFORE_COMMIT), 3, 300, 1);
 
     assertThat(trial.verdict()).isEqualTo(Result.PASS);
-    assertThat(trial.coverage().unchecked())
+    assertThat(trial.uncheckedRules().all())
         .singleElement()
         .asString()
         .startsWith("answers to clients");
@@ -252,7 +252,7 @@ class TrialTest {
     assertThat(trial.outcomes()).extracting(Trial.Outcome::result).containsOnly(Result.UNDECIDED);
     assertThat(trial.outcomes().get(2).missed())
         .containsEntry("Figure 8", "the messages are not recognized");
-    assertThat(trial.coverage().unchecked())
+    assertThat(trial.uncheckedRules().all())
         .singleElement()
         .asString()
         .startsWith("votes, logs and commits");

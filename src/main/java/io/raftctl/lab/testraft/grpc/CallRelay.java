@@ -8,6 +8,7 @@ import com.grack.nanojson.JsonWriter;
 import io.grpc.Metadata;
 import io.raftctl.api.ClusterException;
 import io.raftctl.api.JsonData;
+import io.raftctl.lab.testraft.network.Network;
 import io.raftctl.lab.testraft.wire.Packet;
 import java.util.Map;
 import java.util.Objects;
@@ -91,7 +92,8 @@ final class CallRelay {
     MethodDescriptor method = methodOf(call);
     if (!reply.status().isOk()) {
       String text = method.getName() + " failed with " + text(method, reply);
-      printer.print(call.to(), "c0", JsonData.of("type", "handler_failed").and("text", text));
+      printer.print(
+          call.to(), Network.INIT_CLIENT, JsonData.of("type", "handler_failed").and("text", text));
       call.finish(reply);
       return;
     }

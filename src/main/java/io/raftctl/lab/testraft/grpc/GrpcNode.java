@@ -2,8 +2,8 @@ package io.raftctl.lab.testraft.grpc;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.raftctl.lab.cluster.directory.Ports;
+import io.raftctl.security.netty.ChannelBuilders;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
@@ -22,9 +22,7 @@ final class GrpcNode implements AutoCloseable {
   }
 
   private static ManagedChannel connect(int port) {
-    return NettyChannelBuilder.forAddress(
-            new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), port))
-        .usePlaintext()
+    return ChannelBuilders.to(new InetSocketAddress(InetAddress.ofLiteral(Ports.HOST), port), null)
         .directExecutor()
         .disableRetry()
         .build();

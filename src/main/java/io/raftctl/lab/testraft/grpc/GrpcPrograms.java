@@ -198,7 +198,7 @@ public final class GrpcPrograms implements Programs {
         (name, node) -> {
           if (node.becomesReady()) {
             lastReadyMicros = micros();
-            print(name, "c0", JsonData.of("type", "init_ok"));
+            print(name, Network.INIT_CLIENT, JsonData.of("type", "init_ok"));
           }
         });
     relay.check();

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Fills in the ids and addresses of a cluster, as one node sees it.
 final class Placeholders {
-  static final String NAMES =
+  private static final String NAMES =
       "{id}, {index}, {listen}, {address}, {host}, {port}, {client-port}, {peers} and {nodes}";
 
   /// A name in braces, or the beginning of a list with a format. `${name}` belongs to a shell.

@@ -111,27 +111,28 @@ public final class Leaders {
   }
 
   private void requireMajority(Packet append, SortedSet<String> voters) {
-    Delivered news = termArrivals(append.from()).get(append.term());
-    if (voters.size() < majority && campaign(append).isEmpty() && news != null) {
+    if (voters.size() >= majority) {
+      return;
+    }
+    Delivered arrival = termArrivals(append.from()).get(append.term());
+    if (campaign(append).isEmpty() && arrival != null) {
       String act =
           "acted as the leader of term %s, which it had learnt from %s and never campaigned in";
       throw Requirement.MAJORITY_VOTE
-          .brokenBy(append, act, append.term(), news.packet().from())
-          .with(List.of(news));
+          .brokenBy(append, act, append.term(), arrival.packet().from())
+          .with(List.of(arrival));
     }
-    if (voters.size() < majority) {
-      // A vote that was delivered shortly before the request may have been handled after it.
-      long since = campaign(append).orElse(append).micros() - REORDERING_MICROS;
-      MessageMatcher grants = YES.answering(VOTE).to(append.from());
-      List<Long> terms = votes(grants, since).stream().map(vote -> vote.packet().term()).toList();
-      // The count of an old election may go on from the votes that arrived in time.
-      List<Delivered> got = votes(grants.and(packet -> terms.contains(packet.term())), 0);
-      boolean hasOld =
-          got.stream().map(delivery -> delivery.packet().from()).distinct().count() + 1 >= majority;
-      Requirement rule = hasOld ? Requirement.REPLY_TERM : Requirement.MAJORITY_VOTE;
-      String act = "acted as the leader of term %s without a majority: it had the votes of %s";
-      String old = hasOld ? ", and others of an earlier term" : " only";
-      throw rule.brokenBy(append, act + old, append.term(), String.join(", ", voters)).with(got);
-    }
+    // A vote that was delivered shortly before the request may have been handled after it.
+    long since = campaign(append).orElse(append).micros() - REORDERING_MICROS;
+    MessageMatcher grants = YES.answering(VOTE).to(append.from());
+    List<Long> terms = votes(grants, since).stream().map(vote -> vote.packet().term()).toList();
+    // The count of an old election may go on from the votes that arrived in time.
+    List<Delivered> got = votes(grants.and(packet -> terms.contains(packet.term())), 0);
+    boolean hasOld =
+        got.stream().map(delivery -> delivery.packet().from()).distinct().count() + 1 >= majority;
+    Requirement rule = hasOld ? Requirement.REPLY_TERM : Requirement.MAJORITY_VOTE;
+    String act = "acted as the leader of term %s without a majority: it had the votes of %s";
+    String old = hasOld ? ", and others of an earlier term" : " only";
+    throw rule.brokenBy(append, act + old, append.term(), String.join(", ", voters)).with(got);
   }
 }

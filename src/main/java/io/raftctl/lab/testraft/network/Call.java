@@ -93,8 +93,7 @@ public final class Call {
   /// Keeps an answer that is not judged. The call stays open until [#markCommitted].
   Step keepAnswer(String text, long micros) {
     answer = Packet.excerpt(text);
-    String line = "%s > c%d %s".formatted(node, number, answer);
-    return new Step.Note(micros, line, JsonData.of("what", "says").and("text", line));
+    return Step.Note.comment(micros, "%s > c%d %s".formatted(node, number, answer));
   }
 
   void markCommitted(long micros) {

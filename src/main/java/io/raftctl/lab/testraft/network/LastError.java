@@ -14,11 +14,11 @@ final class LastError {
           "(panic|deadlock: |fatal error: |WARNING: DATA RACE|thread .*"
               + " panicked|\\S*E(rror|xception)).*");
 
-  /// A frame of a Go stack that is neither in Go's runtime nor in the lab's adapter.
+  /// A frame of a Go stack that is not in Go's runtime, a library or the lab's adapter.
   private static final Pattern GO_FRAME =
       Pattern.compile(
-          "\\s+(?!.*/(src/(runtime|sync|reflect|log|internal)|build|pkg/mod)/)(\\S.*\\.go:[0-9]+)("
-              + " .*)?");
+          "\\s+(?!.*/(src/(runtime|sync|reflect|log|internal)|build|pkg/mod)/)"
+              + "(\\S.*\\.go:[0-9]+)( .*)?");
 
   private LastError() {}
 

@@ -44,7 +44,9 @@ public final class Network {
   private static final long OVERLOAD_DELAY_MICROS = 50_000;
 
   private static final int OVERLOAD_ODDS = 4;
-  private static final String INIT_CLIENT = "c0";
+
+  /// The sender of `init`. Nodes also send their reports to it.
+  public static final String INIT_CLIENT = "c0";
 
   private record Planned(long micros, Packet packet, boolean isCopy) {}
 
@@ -298,8 +300,7 @@ public final class Network {
           record(new Step.Snapshot(now(), node, Use.INSTALLS, index, dataIndex));
       case "handler_failed" -> {
         String text = node + "'s " + Packet.longExcerpt(body.getString("text", ""));
-        lastHandlerFailure =
-            new Step.Note(now(), text, JsonData.of("what", "says").and("text", text));
+        lastHandlerFailure = Step.Note.comment(now(), text);
         record(lastHandlerFailure);
       }
       default -> {}

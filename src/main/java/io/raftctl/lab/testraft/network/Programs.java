@@ -4,9 +4,9 @@ import io.raftctl.lab.testraft.judge.Finding;
 import io.raftctl.lab.testraft.wire.Packet;
 import org.jspecify.annotations.Nullable;
 
-/// The running copies of the tested program, and their clock. Whatever their own protocol is, this
-/// interface has lines in that of Maelstrom. Any method may throw a finding about a copy that has
-/// ended or does not read.
+/// The running copies of the tested program, and their clock. They exchange lines in Maelstrom's
+/// protocol here, even if the program itself uses another one. Any method may throw a finding about
+/// a copy that has ended or does not read.
 public interface Programs extends AutoCloseable {
 
   boolean has(Feature feature);

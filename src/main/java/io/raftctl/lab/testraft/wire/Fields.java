@@ -15,7 +15,7 @@ final class Fields {
   static final Pattern OF_CLIENT = Pattern.compile("(read|write|cas)(_ok)?|error");
 
   /// The usual names for the id of a node.
-  static final Pattern NODE_ID =
+  private static final Pattern NODE_ID =
       Pattern.compile("(leader|candidate|node|server|sender|peer|follower)(id|idx)?|id|me|from");
 
   private static final int DEPTH_MAX = 3;
@@ -54,7 +54,7 @@ final class Fields {
     if (has(Field.PREVIOUS_TERM) && has(Field.LAST_TERM) && isAnswer()) {
       values.values().removeIf(ZEROS::contains);
     }
-    if (namesPreviousEntryLast()) {
+    if (usesVoteNamesInAppend()) {
       values.put(Field.PREVIOUS_INDEX, values.remove(Field.LAST_INDEX));
       values.put(Field.PREVIOUS_TERM, values.remove(Field.LAST_TERM));
     }
@@ -62,7 +62,7 @@ final class Fields {
 
   /// Some programs use RequestVote's names in AppendEntries too. That is certain only if no other
   /// number could be the index.
-  private boolean namesPreviousEntryLast() {
+  private boolean usesVoteNamesInAppend() {
     return has(Field.LAST_INDEX)
         && has(Field.LAST_TERM)
         && has(Field.COMMIT)

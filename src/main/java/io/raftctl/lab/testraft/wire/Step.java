@@ -1,6 +1,7 @@
 package io.raftctl.lab.testraft.wire;
 
 import com.grack.nanojson.JsonObject;
+import io.raftctl.api.JsonData;
 import io.raftctl.lab.Named;
 
 /// Something that has happened in a run. Its `toString` is a line of a proof.
@@ -80,6 +81,11 @@ public sealed interface Step
   ///
   /// @param event the step for the page (docs/test/events.md)
   record Note(long micros, String text, JsonObject event) implements Step {
+    /// A note that the report shows as a comment.
+    public static Note comment(long micros, String text) {
+      return new Note(micros, text, JsonData.of("what", "says").and("text", text));
+    }
+
     @Override
     public String toString() {
       return text;

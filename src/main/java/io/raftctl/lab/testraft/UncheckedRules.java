@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Lists the rules that a run could not check.
-public final class Coverage {
+public final class UncheckedRules {
   private final TestedCluster cluster;
   private final Network network;
 
-  Coverage(TestedCluster cluster) {
+  UncheckedRules(TestedCluster cluster) {
     this.cluster = cluster;
     this.network = cluster.network;
   }
 
   /// All of them, each with its reason.
-  public List<String> unchecked() {
+  public List<String> all() {
     List<String> all = new ArrayList<>(unrecognized());
     if (!network.has(Feature.WRITES)) {
       all.add("logs and commits (no client has written)");
