@@ -85,7 +85,7 @@ public final class Judge {
         case Step.Killed kill -> killed(kill, node(kill.node()));
         case Step.Answered answer -> commits.answered(answer);
         case Step.Applied command -> appliedCommands.applied(command);
-        case Step.Snapshot snapshot -> appliedCommands.snapshot(snapshot);
+        case Step.Snapshot snapshot -> reported(snapshot, node(snapshot.node()));
         case Step.Note _ -> {}
       }
       return null;
@@ -146,6 +146,11 @@ public final class Judge {
     node.pairing(step.packet().from()).delivered(step);
     node.log.delivered(step);
     node.saves.delivered(step.packet());
+  }
+
+  private void reported(Step.Snapshot step, Node node) {
+    node.saves.reportedSnapshot();
+    appliedCommands.snapshot(step);
   }
 
   private void killed(Step.Killed step, Node node) {

@@ -20,13 +20,20 @@ final class SaveRules {
 
   private final Map<Position, Integer> entries = new HashMap<>();
   private String lastCandidate = "";
-  private boolean hasGotSnapshot;
+
+  /// A node with a snapshot may accept a request from before it without taking the entries.
+  private boolean hasSnapshot;
+
   private @Nullable Finding first;
 
   void delivered(Packet packet) {
     messages.merge(new Sender(packet.from(), packet.term()), 1, Integer::sum);
     packet.rpc().entries().forEach(entry -> entries.merge(entry, 1, Integer::sum));
-    hasGotSnapshot |= packet.is(MessageMatcher.SNAPSHOT);
+    hasSnapshot |= packet.is(MessageMatcher.SNAPSHOT);
+  }
+
+  void reportedSnapshot() {
+    hasSnapshot = true;
   }
 
   void voted(Packet reply) {
@@ -44,7 +51,7 @@ final class SaveRules {
   void accepted(Packet reply, Leaders leaders) {
     Position last = reply.request().rpc().last();
     if (reply.isUnsaved()
-        && !hasGotSnapshot
+        && !hasSnapshot
         && reply.answers(MessageMatcher.ENTRIES)
         && last.term() > 0
         && entries.getOrDefault(last, 0) == 1

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Single exchanges of three nodes, most of which only look wrong.
 class JudgeTest {
@@ -243,5 +244,21 @@ class JudgeTest {
     vote("n3", "n1", 1);
 
     assertThat(broken).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void acceptanceWithoutASaveIsABugUnlessASnapshotExplainsIt(boolean hasSnapshot) {
+    if (hasSnapshot) {
+      step(new Step.Snapshot(++micros, "n2", Step.Snapshot.Use.TAKES, 1, 1));
+    }
+    deliver(append(0, 0, 2));
+
+    send(
+        "n2",
+        "n1",
+        JsonData.of("type", "a").and("term", 1).and("ok", true).and("persister", "unchanged"));
+
+    assertThat(judge.unsavedReply().isPresent()).isEqualTo(!hasSnapshot);
   }
 }
